@@ -60,6 +60,11 @@ final class CalmCluster {
         variant = new Variant(rules, UnaryOperator.identity(), Variant.SAFE_DRIFT);
     }
 
+    /** Brokers that start from now on have disks like those of Windows. */
+    void runOnWindows() {
+        variant = Variant.WINDOWS;
+    }
+
     /** Brokers that start from now on have this many event loops. */
     void useLoops(int count) {
         loops = count;

@@ -68,6 +68,7 @@ public final class ClusterController implements StateMachine {
     private final Liveness liveness;
     private final RandomGenerator random;
     private final Supplier<List<LogId>> logs;
+    private final boolean disksIgnoreCase;
 
     /** Always the loader's; a snapshot replaces it while the machine loads. */
     private MetadataState state = loader.state();
@@ -78,6 +79,7 @@ public final class ClusterController implements StateMachine {
      * @param liveness which brokers to place replicas on, and whose node id is taken
      * @param random where identifiers come from
      * @param logs those on this broker's disks, by which metadata begins anew that was lost
+     * @param disksIgnoreCase whether this broker's disks ignore case; the controller assumes that the others' are alike
      */
     public ClusterController(
             int term,
@@ -85,13 +87,15 @@ public final class ClusterController implements StateMachine {
             List<InternalTopic> internalTopics,
             Liveness liveness,
             RandomGenerator random,
-            Supplier<List<LogId>> logs) {
+            Supplier<List<LogId>> logs,
+            boolean disksIgnoreCase) {
         this.term = term;
         this.config = config;
         this.internalTopics = internalTopics;
         this.liveness = liveness;
         this.random = random;
         this.logs = logs;
+        this.disksIgnoreCase = disksIgnoreCase;
     }
 
     @Override
@@ -173,14 +177,13 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request, MutationQuota quota) {
-        return new TopicCreation(state, config, defaults(), layers(), liveness, random).create(request, quota);
+        return topicCreation().create(request, quota);
     }
 
     /** Creates a topic whose partitions have their base in the object store. */
     public Outcome<CreateTopicsResponse.Topic> restoreTopic(
             CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
-        return new TopicCreation(state, config, defaults(), layers(), liveness, random)
-                .restore(topic, restore, validateOnly);
+        return topicCreation().restore(topic, restore, validateOnly);
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
@@ -218,7 +221,7 @@ public final class ClusterController implements StateMachine {
 
     /** The commands with which mirror links follow their sources, for one command. */
     public MirrorUpdates mirrorUpdates() {
-        return new MirrorUpdates(state, config, defaults(), layers(), liveness, random);
+        return new MirrorUpdates(state, config, defaults(), layers(), liveness, this::topicCreation);
     }
 
     /** The commands that change ACLs, for one request. */
@@ -269,6 +272,10 @@ public final class ClusterController implements StateMachine {
 
     private TopicDefaults defaults() {
         return new TopicDefaults(state, config, internalTopics);
+    }
+
+    private TopicCreation topicCreation() {
+        return new TopicCreation(state, config, defaults(), layers(), liveness, random, disksIgnoreCase);
     }
 
     private ConfigLayers layers() {

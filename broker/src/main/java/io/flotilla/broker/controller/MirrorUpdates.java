@@ -34,7 +34,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -53,7 +53,7 @@ public final class MirrorUpdates {
     private final TopicDefaults defaults;
     private final ConfigLayers layers;
     private final Liveness liveness;
-    private final RandomGenerator random;
+    private final Supplier<TopicCreation> creations;
 
     /**
      * A topic as its source describes it.
@@ -68,13 +68,13 @@ public final class MirrorUpdates {
             TopicDefaults defaults,
             ConfigLayers layers,
             Liveness liveness,
-            RandomGenerator random) {
+            Supplier<TopicCreation> creations) {
         this.state = state;
         this.config = config;
         this.defaults = defaults;
         this.layers = layers;
         this.liveness = liveness;
-        this.random = random;
+        this.creations = creations;
     }
 
     /** Creates a mirror, unless a topic has the name. Answers why it did not, if the operator should know. */
@@ -82,7 +82,7 @@ public final class MirrorUpdates {
         if (!isRunning(link) || link.retiredTopics().contains(source.name())) {
             return Outcome.read(Optional.empty());
         }
-        TopicCreation creation = new TopicCreation(state, config, defaults, layers, liveness, random);
+        TopicCreation creation = creations.get();
         UUID id = creation.newId();
         MirrorTopic mirror = new MirrorTopic(
                 id,

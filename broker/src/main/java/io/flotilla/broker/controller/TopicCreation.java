@@ -31,7 +31,7 @@ import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.Message;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,12 +49,13 @@ final class TopicCreation {
     private final TopicDefaults defaults;
     private final ConfigLayers layers;
     private final RandomGenerator random;
+    private final boolean disksIgnoreCase;
     private final PartitionPlanner planner;
     private final EvenFactorPolicy evenFactors;
     private final ConfigRules rules = new ConfigRules();
     private final List<MachineRecord> records = new ArrayList<>();
-    /** Metric forms of the names this request creates. */
-    private final Set<String> created = new HashSet<>();
+    /** The names this request creates, by their metric forms. */
+    private final Map<String, String> created = new HashMap<>();
 
     /** A restore must not wait for the schema registry: only producers need that. */
     private boolean restoring;
@@ -65,11 +66,13 @@ final class TopicCreation {
             TopicDefaults defaults,
             ConfigLayers layers,
             Liveness liveness,
-            RandomGenerator random) {
+            RandomGenerator random,
+            boolean disksIgnoreCase) {
         this.state = state;
         this.defaults = defaults;
         this.layers = layers;
         this.random = random;
+        this.disksIgnoreCase = disksIgnoreCase;
         this.evenFactors = EvenFactorPolicy.of(config);
         this.planner = new PartitionPlanner(state, config, layers, liveness);
     }
@@ -161,11 +164,27 @@ final class TopicCreation {
         }
         String form = TopicNames.metricForm(name);
         String other = state.namesByMetricForm.get(form);
-        if (other != null || created.contains(form)) {
+        if (other != null || created.containsKey(form)) {
             throw new Refusal(
                     ErrorCode.INVALID_TOPIC_EXCEPTION,
                     "Topic '%s' and topic '%s' would differ in '.' and '_' only, which metrics cannot tell apart"
                             .formatted(name, other == null ? "another of this request" : other));
+        }
+        if (disksIgnoreCase) {
+            checkCase(name, List.of(TopicNames.CLUSTER_METADATA));
+            checkCase(name, state.topicsByName.keySet());
+            checkCase(name, created.values());
+        }
+    }
+
+    private static void checkCase(String name, Iterable<String> others) {
+        for (String other : others) {
+            if (other.equalsIgnoreCase(name)) {
+                throw new Refusal(
+                        ErrorCode.INVALID_TOPIC_EXCEPTION,
+                        "Topic '%s' collides with topic '%s', because the brokers' disks ignore case; choose another name"
+                                .formatted(name, other));
+            }
         }
     }
 
@@ -227,7 +246,7 @@ final class TopicCreation {
     }
 
     private void add(String name, UUID id, List<List<Integer>> replicas, SortedMap<String, String> configs) {
-        created.add(TopicNames.metricForm(name));
+        created.put(TopicNames.metricForm(name), name);
         records.add(RecordType.encode(new ClusterTopicRecord(
                 name,
                 id,

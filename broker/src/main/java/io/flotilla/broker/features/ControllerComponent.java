@@ -68,7 +68,8 @@ public final class ControllerComponent implements Component {
                         parts.internalTopics(),
                         parts.shards(),
                         parts.environment().random().newGenerator(),
-                        parts.directories()::logs),
+                        parts.directories()::logs,
+                        parts.directories().ignoreCase()),
                 parts.environment().clock());
         this.featureUpgrades = PeriodicTask.everyAsync(parts.metadataLoop(), UPGRADE_CHECK_MS, this::upgradeFeatures);
         this.snapshotter = new MetadataSnapshotter(

@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.LogMove;
+import io.flotilla.log.fs.FileInUseException;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.TooManyOpenFilesException;
@@ -115,7 +116,7 @@ public final class FoundLogs {
 
     /** Whoever can open no files knows nothing of a directory, good or bad: then nothing is settled. */
     private static void fail(LogDirectory directory, String what, IOException cause) {
-        if (cause instanceof TooManyOpenFilesException) {
+        if (cause instanceof TooManyOpenFilesException || cause instanceof FileInUseException) {
             throw new UncheckedIOException(cause);
         }
         directory.fail(what, cause);

@@ -402,4 +402,9 @@ public final class LogDirectories {
     public CompletableFuture<Void> close() {
         return CompletableFuture.allOf(opened.stream().map(LogDirectory::close).toArray(CompletableFuture[]::new));
     }
+
+    /** Whether the disk of any directory takes names that differ only in case for one. Any thread. */
+    public boolean ignoreCase() {
+        return working().anyMatch(directory -> directory.logs().ignoresCase());
+    }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,8 +41,8 @@ final class ReplicaSlots {
     private final Map<PartitionId, Slot> slots = new LinkedHashMap<>();
     private final Map<PartitionId, Replica> open = new ConcurrentHashMap<>();
 
-    /** Replicas on their way out, by directory: another topic of the same name waits for its place. */
-    private final Map<String, CompletableFuture<Void>> removals = new LinkedHashMap<>();
+    /** Replicas on their way out, by directory: another topic of the same name, in any case, waits for its place. */
+    private final Map<String, CompletableFuture<Void>> removals = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     /** For each replica in {@link #vacateIf} whose log is still open: the answer that it waits for, and when the log has closed. */
     private final Map<CompletableFuture<Boolean>, CompletableFuture<Void>> undecided = new LinkedHashMap<>();
@@ -137,8 +138,8 @@ final class ReplicaSlots {
             LOG.error("Failed to remove {}; its files stay: {}", name, failure.toString());
             return null;
         });
-        removals.put(name, over);
-        over.thenRunAsync(() -> removals.remove(name, over), loop);
+        CompletableFuture<Void> all = removals.merge(name, over, CompletableFuture::allOf);
+        all.thenRunAsync(() -> removals.remove(name, all), loop);
     }
 
     /** Runs what puts files away, again and again as long as it cannot: what stays would be in the way of others. */

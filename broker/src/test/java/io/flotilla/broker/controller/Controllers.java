@@ -34,7 +34,13 @@ public final class Controllers {
         all.putIfAbsent("controller.quorum.voters", "0@127.0.0.1:9092,1@b:1,2@c:1,3@d:1,4@e:1");
         BrokerConfig config = BrokerConfig.of(all);
         machine = new ClusterController(
-                term, config, List.of(GroupCoordinators.topic(config)), live, new SplittableRandom(42), List::of);
+                term,
+                config,
+                List.of(GroupCoordinators.topic(config)),
+                live,
+                new SplittableRandom(42),
+                List::of,
+                false);
     }
 
     /** This many brokers, numbered from 0, registered and alive, with default properties. */

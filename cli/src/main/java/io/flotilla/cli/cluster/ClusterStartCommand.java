@@ -11,6 +11,7 @@ import io.flotilla.cli.options.Usage;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.log.fs.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -99,6 +100,10 @@ final class ClusterStartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (Platform.IS_WINDOWS) {
+            throw new CommandException("on Windows, a local cluster needs WSL or Docker. Run one broker with:"
+                    + " bin\\flotilla start config\\server.properties");
+        }
         Usage usage = new Usage(spec);
         usage.requirePositive("--brokers", brokers, LocalCluster.MAX_BROKERS);
         usage.requirePositive(

@@ -2,6 +2,7 @@ package io.flotilla.cli.options;
 
 import io.flotilla.broker.config.ConfigException;
 import io.flotilla.cli.local.PropertyFiles;
+import io.flotilla.log.fs.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,9 +34,9 @@ public final class Profiles {
     public Profiles(Environment environment) {
         this.environment = environment;
         String config = environment.variable("XDG_CONFIG_HOME");
-        String home = environment.variable("HOME");
+        String home = environment.variable(Platform.IS_WINDOWS ? "USERPROFILE" : "HOME");
         // The XDG specification says to ignore a relative path.
-        if (config.startsWith("/")) {
+        if (Path.of(config).isAbsolute()) {
             dir = Path.of(config, "flotilla", "profiles");
         } else {
             dir = home.isEmpty() ? null : Path.of(home, ".config", "flotilla", "profiles");
@@ -99,8 +100,13 @@ public final class Profiles {
     /** Creates or replaces a profile in one step. */
     public void write(String name, Map<String, String> properties) throws IOException {
         Path file = file(name);
-        Files.createDirectories(
-                dir(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (Platform.IS_WINDOWS) {
+            // The directory inherits the access list of the user's home, which keeps other users out.
+            Files.createDirectories(dir());
+        } else {
+            Files.createDirectories(
+                    dir(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        }
         PropertyFiles.writePrivate(file, PropertyFiles.ofClient(properties));
     }
 

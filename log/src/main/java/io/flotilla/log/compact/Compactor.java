@@ -237,7 +237,7 @@ public final class Compactor implements Closeable {
             if (!done) {
                 return false;
             }
-            if (member == 0) {
+            if (member == 0 && files.replacesOpenFiles()) {
                 // Held open until the segment is swapped: else its space would be freed, which takes long, in the log's
                 // queue.
                 held = source;

@@ -5,6 +5,7 @@ import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.DamagedSpot;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogId;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +85,7 @@ public final class DirectoryLogs {
      * @param nowMs the current time
      * @param losses what to do about lost entries
      * @throws ShortageException if the disk is full or no file can be opened; this corrupts nothing, and the caller may retry
-     * @throws IOException if the disk fails
+     * @throws IOException if the disk fails, or cannot tell the log's name from another's
      */
     public OpenResult open(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs, Losses losses)
             throws IOException {
@@ -99,6 +101,7 @@ public final class DirectoryLogs {
     private OpenResult open(OpenLogs.Request request, long nowMs) throws IOException {
         LogId id = request.id();
         open.requireClosed(id);
+        reserve(id);
         OpenResult result = open.open(request, requireJournal(), stop.last(id), nowMs);
         if (result instanceof OpenResult.Opened) {
             inventory.add(id);
@@ -110,6 +113,7 @@ public final class DirectoryLogs {
     /** Creates a log that begins with a snapshot, without opening it. Does nothing if a log of that name is here, or this log was lost. */
     public void create(LogId id, Snapshot first) throws IOException {
         open.requireClosed(id);
+        reserve(id);
         if (!hasLost(id) && !directory.files().exists(filesOf(id).directory())) {
             open.createFiles(id, filesOf(id), first, EnumSet.noneOf(LogFlag.class), requireJournal());
             inventory.add(id);
@@ -127,7 +131,8 @@ public final class DirectoryLogs {
     }
 
     /**
-     * Deletes a closed log, with its group's term and vote. Renames the log now, and frees its space later.
+     * Deletes a closed log, with its group's term and vote. Renames the log now, and frees its space later. Leaves another
+     * topic's directory alone.
      *
      * @throws ShortageException if the disk is too full to record the deletion, or no file can be opened. The caller must retry before it
      *     creates a log of this group here
@@ -140,7 +145,9 @@ public final class DirectoryLogs {
     void delete(LogId id, boolean keepsFiles) throws IOException {
         open.requireClosed(id);
         LogFiles logFiles = filesOf(id);
-        if (directory.files().exists(logFiles.directory()) && keepsFiles) {
+        if (isForeign(id)) {
+            LOG.warn("Not deleting {}: the directory belongs to another topic", logFiles.directory());
+        } else if (directory.files().exists(logFiles.directory()) && keepsFiles) {
             LOG.warn("Set {} aside as {}", logFiles.directory(), logFiles.retire(LogFiles.STRAY));
         } else if (directory.files().exists(logFiles.directory())) {
             removals.add(logFiles.retire(LogFiles.DELETE));
@@ -165,6 +172,9 @@ public final class DirectoryLogs {
      */
     public Path setAside(LogId id, String why) throws IOException {
         open.requireClosed(id);
+        if (isForeign(id)) {
+            throw new IOException(filesOf(id).directory() + " belongs to another topic");
+        }
         Path stray = filesOf(id).retire(LogFiles.STRAY);
         inventory.remove(id);
         open.setAside(id);
@@ -201,6 +211,39 @@ public final class DirectoryLogs {
     /** Tests the disk after a read error: returns if only a sector is bad, and throws if the whole disk has failed. */
     void tryDisk(LogId id) throws IOException {
         open.tryDisk(filesOf(id).directory());
+    }
+
+    /** Whether the disk takes names that differ only in case for one, as on macOS and Windows. Does not block. */
+    public boolean ignoresCase() {
+        return inventory.ignoresCase();
+    }
+
+    /** Reserves a log's directory name until {@link #release} or the log's removal. Throws if another spelling has it. */
+    void reserve(LogId id) throws IOException {
+        inventory.reserve(id.directoryName());
+        Optional<String> other = inventory.collision(id);
+        if (other.isPresent()) {
+            throw new IOException(id.directoryName() + " collides with " + other.get() + ", because the disk of "
+                    + directory.path() + " ignores case. Delete topic " + id.topic()
+                    + ", or move its replicas to other disks");
+        }
+    }
+
+    /** Ends the reservation of a log that has not arrived. */
+    void release(LogId id) {
+        inventory.release(id.directoryName());
+    }
+
+    /** Whether the log's path leads to the directory of another topic. */
+    boolean isForeign(LogId id) throws IOException {
+        Path path = filesOf(id).directory();
+        if (inventory.collision(id).isPresent()) {
+            return true;
+        } else if (inventory.contains(id) || !directory.files().exists(path)) {
+            return false;
+        }
+        LogId owner = PartitionMetadata.find(directory.files(), path);
+        return owner != null && !owner.topicId().equals(id.topicId());
     }
 
     /** Registers a log that has moved into this directory. */

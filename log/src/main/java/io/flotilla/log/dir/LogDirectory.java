@@ -162,6 +162,7 @@ public final class LogDirectory {
     private void begin(MetaProperties expected) throws IOException {
         HardStateJournal opened = new DirectoryRecovery(files, path, identity, flusher, redo, inventory, stop).run();
         identity.takeNew(expected);
+        inventory.probeCase(path);
         redo.begin(identity.get().directoryId());
         journal = opened;
     }

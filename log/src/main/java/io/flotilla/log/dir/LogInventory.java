@@ -4,6 +4,7 @@ import io.flotilla.log.PacedRemovals;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.segment.LogFiles;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -26,9 +28,14 @@ final class LogInventory {
     /** Directories that do not say whose log they hold. */
     private final Set<String> nameless = new ConcurrentSkipListSet<>();
 
+    private volatile boolean ignoresCase;
+    /** Where the disk ignores case: the one spelling of each name that is in use or reserved. Otherwise empty. */
+    private final Map<String, String> spellings = new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
+
     /** Looks through a directory. Blocks. */
     LogInventory(FileSystem files, Path path, PacedRemovals removals) throws IOException {
         this.files = files;
+        probeCase(path);
         for (String name : files.list(path)) {
             Path entry = path.resolve(name);
             if (name.endsWith(LogFiles.INSTALL)) {
@@ -45,6 +52,7 @@ final class LogInventory {
             if (isOnItsWay(name)) {
                 continue;
             }
+            reserve(name);
             if (files.exists(entry.resolve(PartitionMetadata.FILE))) {
                 note(name, entry);
             } else {
@@ -96,5 +104,34 @@ final class LogInventory {
     void remove(LogId id) {
         nameless.remove(id.directoryName());
         logs.remove(id.directoryName(), id);
+        release(id.directoryName());
+    }
+
+    /** Finds out whether the disk ignores case. A new log directory can tell only once it has its {@code meta.properties}. */
+    void probeCase(Path path) throws IOException {
+        ignoresCase = SmallFiles.ignoresCase(files, path.resolve(MetaProperties.FILE));
+    }
+
+    boolean ignoresCase() {
+        return ignoresCase;
+    }
+
+    /** Keeps other spellings of a directory's name out, unless one of them came first. */
+    void reserve(String name) {
+        if (ignoresCase) {
+            spellings.putIfAbsent(name, name);
+        }
+    }
+
+    /** Ends a reservation, unless a log has the name by now. */
+    void release(String name) {
+        if (!logs.containsKey(name) && !nameless.contains(name)) {
+            spellings.remove(name, name);
+        }
+    }
+
+    /** The other spelling that has taken a log's directory name, if any. */
+    Optional<String> collision(LogId id) {
+        return Optional.ofNullable(spellings.get(id.directoryName())).filter(name -> !name.equals(id.directoryName()));
     }
 }

@@ -75,7 +75,7 @@ public final class LogMove {
     public static UUID movedFrom(LogDirectory directory, LogId id) throws IOException {
         Path file = directory.path().resolve(id.directoryName()).resolve(MOVED_FROM);
         try {
-            return directory.files().exists(file)
+            return directory.files().exists(file) && !directory.logs().isForeign(id)
                     ? Ids.parse(SmallFiles.readText(directory.files(), file).strip())
                     : null;
         } catch (IllegalArgumentException e) {
@@ -98,6 +98,7 @@ public final class LogMove {
         // Of an earlier move to where the log is now; it must not speak of this one.
         removeNote(sourceFiles, source.resolve(MOVED_FROM));
         cancel();
+        to.logs().reserve(id);
         targetFiles.createDirectories(future);
         PartitionMetadata.write(targetFiles, future, id);
     }
@@ -290,6 +291,7 @@ public final class LogMove {
     /** Gives up a move that was not committed. What the other journal has adopted stays: no log there goes by it. */
     public void cancel() throws IOException {
         copied.clear();
+        to.logs().release(id);
         if (targetFiles.exists(future)) {
             SmallFiles.deleteDirectory(targetFiles, future);
         }

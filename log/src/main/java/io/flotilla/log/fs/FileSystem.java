@@ -50,7 +50,11 @@ public interface FileSystem {
     /** Creates a directory and its missing parents; no error when it exists. */
     void createDirectories(Path directory) throws IOException;
 
-    /** Atomically gives a file or directory another name on the same disk, replacing a file (never a directory) there. */
+    /**
+     * Atomically gives a file or directory another name on the same disk, replacing a file (never a directory) there.
+     *
+     * @throws FileInUseException on Windows, while the replaced file or a file in the directory is open
+     */
     void rename(Path from, Path to) throws IOException;
 
     /**
@@ -71,6 +75,11 @@ public interface FileSystem {
      * written to a file can be read from it, synced or not.
      */
     String bootId();
+
+    /** Whether {@link #rename} can replace a file that is open. Does not block. */
+    default boolean replacesOpenFiles() {
+        return !Platform.IS_WINDOWS;
+    }
 
     /** How many files and connections the process may have open at once. */
     default long maxOpenFiles() {

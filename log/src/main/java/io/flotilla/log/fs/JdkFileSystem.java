@@ -2,12 +2,14 @@ package io.flotilla.log.fs;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -36,11 +39,13 @@ public final class JdkFileSystem implements FileSystem {
     private static final long REPORT_NANOS = 10_000_000_000L;
 
     private static final long UNKNOWN = -1;
+    private static final long NEARLY_FULL_BYTES = 4 << 20;
+    private static final AtomicBoolean WARNED_OF_WINDOWS = new AtomicBoolean();
 
     private final AtomicLong reportedNanos = new AtomicLong(System.nanoTime() - REPORT_NANOS);
 
     /** Where bytes go that are only to be in the system's memory; null where there is no such place. */
-    private final FileChannel nowhere = openNowhere(NOWHERE);
+    private final FileChannel nowhere = Platform.IS_WINDOWS ? null : openNowhere(NOWHERE);
 
     /** Null unless it is a device: programs run by root at times put a file in its place, which would keep what is written. */
     static FileChannel openNowhere(Path device) {
@@ -75,7 +80,7 @@ public final class JdkFileSystem implements FileSystem {
     /** The JDK tells a shortage only by the system's message, for ENOSPC and EDQUOT, EMFILE and ENFILE. */
     private IOException translated(Path file, IOException e) {
         String reason = String.valueOf(e instanceof FileSystemException named ? named.getReason() : e.getMessage());
-        if (reason.contains("No space left") || reason.contains("quota exceeded")) {
+        if (reason.contains("No space left") || reason.contains("quota exceeded") || isFullOnWindows(file, e)) {
             return new NoSpaceException("Disk full writing " + file, e);
         }
         if (reason.contains("Too many open files")) {
@@ -84,6 +89,21 @@ public final class JdkFileSystem implements FileSystem {
             return tooMany;
         }
         return e;
+    }
+
+    /** Windows translates its messages, so there the free space counts too. */
+    private static boolean isFullOnWindows(Path file, IOException e) {
+        if (!Platform.IS_WINDOWS || !isGeneric(e)) {
+            return false;
+        }
+        File directory = file.resolveSibling(".").toFile();
+        return String.valueOf(e.getMessage()).contains("not enough space")
+                || directory.getTotalSpace() > 0 && directory.getUsableSpace() < NEARLY_FULL_BYTES;
+    }
+
+    /** A full disk and a sharing violation have no exception classes of their own. */
+    private static boolean isGeneric(IOException e) {
+        return e.getClass() == IOException.class || e.getClass() == FileSystemException.class;
     }
 
     /** Every read, and every log that is being opened, may meet with it: the people are told here, once in a while. */
@@ -140,7 +160,11 @@ public final class JdkFileSystem implements FileSystem {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) {
-            throw translated(to, e);
+            boolean mayBeInUse = e instanceof AccessDeniedException || isGeneric(e);
+            IOException known = translated(to, e);
+            throw Platform.IS_WINDOWS && mayBeInUse && known == e && !Files.isDirectory(to)
+                    ? new FileInUseException(from, to, e)
+                    : known;
         }
     }
 
@@ -156,6 +180,13 @@ public final class JdkFileSystem implements FileSystem {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
+        if (Platform.IS_WINDOWS) {
+            if (!WARNED_OF_WINDOWS.getAndSet(true)) {
+                LOG.warn("Java cannot sync directories on Windows, so a power loss may lose acknowledged records."
+                        + " Use this broker only for development and tests");
+            }
+            return;
+        }
         try (FileChannel channel = channel(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
@@ -285,7 +316,8 @@ public final class JdkFileSystem implements FileSystem {
 
         @Override
         public FileChannel channel() {
-            return channel;
+            // On Windows, a file that stayed open for a slow consumer would block compaction and deletion.
+            return Platform.IS_WINDOWS ? null : channel;
         }
 
         @Override

@@ -133,6 +133,11 @@ public final class OpenFiles extends WrappedFileSystem implements Closeable {
     public void rename(Path from, Path to) throws IOException {
         try {
             files.rename(from, to);
+        } catch (FileInUseException e) {
+            // This cache may be all that has the files open.
+            forget(from);
+            forget(to);
+            files.rename(from, to);
         } finally {
             forget(from);
             forget(to);

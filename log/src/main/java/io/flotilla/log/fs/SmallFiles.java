@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** Whole-file and whole-tree operations, made of the port's. */
 public final class SmallFiles {
@@ -91,5 +92,10 @@ public final class SmallFiles {
             files.delete(directory.resolve(name));
         }
         files.delete(directory);
+    }
+
+    /** Whether the disk takes names that differ only in case for one. The file must exist, and have a lowercase letter in its name. */
+    public static boolean ignoresCase(FileSystem files, Path file) throws IOException {
+        return files.exists(file.resolveSibling(file.getFileName().toString().toUpperCase(Locale.ROOT)));
     }
 }

@@ -67,6 +67,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     }
 
     @Override
+    public boolean replacesOpenFiles() {
+        return files.replacesOpenFiles();
+    }
+
+    @Override
     public String bootId() {
         return files.bootId();
     }

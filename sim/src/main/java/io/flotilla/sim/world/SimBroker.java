@@ -70,6 +70,9 @@ public final class SimBroker {
         this.variant = variant;
         this.config = BrokerConfig.of(properties);
         this.disk = new SimDisk(world, config.logDirs());
+        if (variant.onWindows()) {
+            disk.imitateWindows();
+        }
     }
 
     public int id() {

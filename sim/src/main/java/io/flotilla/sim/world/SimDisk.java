@@ -63,6 +63,12 @@ public final class SimDisk {
         files.setFaults(this::before);
     }
 
+    /** Makes a new disk behave like one of Windows: it ignores case, and open files make renames fail. */
+    public void imitateWindows() {
+        files.ignoreCase();
+        files.protectOpenFiles();
+    }
+
     public FileSystem files() {
         return files;
     }

@@ -11,17 +11,24 @@ import java.util.function.UnaryOperator;
  *
  * @param mostDrift how much faster or slower than true time clocks run at most
  * @param disk stands between a broker and its disk: a call that it swallows is one that the broker forgets to make
+ * @param onWindows see {@link SimDisk#imitateWindows}
  */
-public record Variant(Rules rules, UnaryOperator<FileSystem> disk, double mostDrift) {
+public record Variant(Rules rules, UnaryOperator<FileSystem> disk, double mostDrift, boolean onWindows) {
     /** Between two clocks that is less than the tenth that leases allow for. */
     public static final double SAFE_DRIFT = 0.04;
 
     public static final Variant RIGHT = new Variant(Rules.ALL, UnaryOperator.identity(), SAFE_DRIFT);
+    public static final Variant WINDOWS = new Variant(Rules.ALL, UnaryOperator.identity(), SAFE_DRIFT, true);
+
+    public Variant(Rules rules, UnaryOperator<FileSystem> disk, double mostDrift) {
+        this(rules, disk, mostDrift, false);
+    }
 
     /** The same brokers with another first epoch for transactional ids, unless their coordinator is what is wrong. */
     public Variant startingAtEpoch(int epoch) {
         return rules.transactions() == TransactionRules.TRANSACTIONS
-                ? new Variant(rules.withTransactions(TransactionRules.startingAtEpoch(epoch)), disk, mostDrift)
+                ? new Variant(
+                        rules.withTransactions(TransactionRules.startingAtEpoch(epoch)), disk, mostDrift, onWindows)
                 : this;
     }
 }

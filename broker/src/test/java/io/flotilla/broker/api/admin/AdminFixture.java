@@ -79,7 +79,8 @@ public final class AdminFixture {
                         List.of(GroupCoordinators.topic(config)),
                         liveness,
                         new SplittableRandom(1),
-                        List::of),
+                        List::of,
+                        false),
                 loop);
         log = new TestPartition(loop, both(metadata, host));
         leader = new MetadataLeader(host);

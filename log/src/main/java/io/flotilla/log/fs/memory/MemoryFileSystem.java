@@ -1,6 +1,7 @@
 package io.flotilla.log.fs.memory;
 
 import io.flotilla.log.fs.FileHandle;
+import io.flotilla.log.fs.FileInUseException;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.TooManyOpenFilesException;
@@ -11,6 +12,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,11 +85,18 @@ public final class MemoryFileSystem implements FileSystem {
     private record NameChange(Path removed, Path added, Object node) {}
 
     /** A directory; a file is a {@link MemoryFile}. */
-    private static final class Directory {
-        final Map<String, Object> visible = new TreeMap<>();
-        final Map<String, Object> durable = new TreeMap<>();
+    private final class Directory {
+        final Map<String, Object> visible = new TreeMap<>(nameOrder);
+        final Map<String, Object> durable = new TreeMap<>(nameOrder);
         final List<NameChange> pending = new ArrayList<>();
     }
+
+    /** Null for the natural order, in which case matters. */
+    private Comparator<String> nameOrder;
+
+    private boolean protectsOpenFiles;
+    /** Empty unless {@link #protectsOpenFiles}. */
+    private final List<Handle> handles = new ArrayList<>();
 
     private final Directory root = new Directory();
     private final TreeSet<Path> locks = new TreeSet<>();
@@ -98,6 +107,16 @@ public final class MemoryFileSystem implements FileSystem {
     private int life;
 
     private int boots;
+
+    /** Directories created from now on keep the case of names but ignore it, as on macOS and Windows. */
+    public synchronized void ignoreCase() {
+        nameOrder = String.CASE_INSENSITIVE_ORDER;
+    }
+
+    /** Files opened from now on make renames fail as on Windows ({@link FileInUseException}). */
+    public synchronized void protectOpenFiles() {
+        protectsOpenFiles = true;
+    }
 
     /** Makes operations fail from now on. */
     public synchronized void setFaults(Faults newFaults) {
@@ -128,6 +147,7 @@ public final class MemoryFileSystem implements FileSystem {
     public synchronized void killProcess() {
         life++;
         locks.clear();
+        handles.clear();
     }
 
     /** Loses power: of what was not synced, some is kept, some lost, some torn, as the random numbers say. */
@@ -182,13 +202,17 @@ public final class MemoryFileSystem implements FileSystem {
         if (!(node instanceof MemoryFile file)) {
             throw new NoSuchFileException(path.toString());
         }
-        return new Handle(path, file, access);
+        Handle handle = new Handle(path, file, access);
+        if (protectsOpenFiles) {
+            handles.add(handle);
+        }
+        return handle;
     }
 
     @Override
     public synchronized List<String> list(Path path) throws IOException {
         check(Operation.LIST, path);
-        return List.copyOf(directory(path).visible.keySet());
+        return directory(path).visible.keySet().stream().sorted().toList();
     }
 
     @Override
@@ -231,6 +255,11 @@ public final class MemoryFileSystem implements FileSystem {
         if (parent.visible.get(name(to)) instanceof Directory) {
             throw new IOException("Is a directory: " + to);
         }
+        for (Handle open : handles) {
+            if (open.file == find(to) || node instanceof Directory moved && moved.visible.containsValue(open.file)) {
+                throw new FileInUseException(from, to, null);
+            }
+        }
         change(parent, new NameChange(from, to, node));
     }
 
@@ -265,6 +294,11 @@ public final class MemoryFileSystem implements FileSystem {
     @Override
     public synchronized long totalSpace(Path path) {
         return capacity;
+    }
+
+    @Override
+    public synchronized boolean replacesOpenFiles() {
+        return !protectsOpenFiles;
     }
 
     @Override
@@ -419,6 +453,7 @@ public final class MemoryFileSystem implements FileSystem {
         public void close() {
             synchronized (MemoryFileSystem.this) {
                 closed = true;
+                handles.remove(this);
             }
         }
     }

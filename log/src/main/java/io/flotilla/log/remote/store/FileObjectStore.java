@@ -2,6 +2,7 @@ package io.flotilla.log.remote.store;
 
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
@@ -39,6 +40,9 @@ public final class FileObjectStore implements ObjectStore {
     private final Supplier<UUID> uniqueNames;
     private final LongSupplier nowMs;
 
+    /** Set once, by {@link #open}. */
+    private volatile boolean ignoresCase;
+
     private FileObjectStore(FileSystem files, Path root, Supplier<UUID> uniqueNames, LongSupplier nowMs) {
         this.files = files;
         this.root = root;
@@ -58,6 +62,7 @@ public final class FileObjectStore implements ObjectStore {
             store.requireRoot();
             Path probe = root.resolve(uniqueNames.get() + INCOMING);
             files.open(probe, FileSystem.Access.WRITE).close();
+            store.ignoresCase = SmallFiles.ignoresCase(files, probe);
             files.delete(probe);
             return store;
         } catch (ObjectStoreException e) {
@@ -200,13 +205,32 @@ public final class FileObjectStore implements ObjectStore {
         return parents;
     }
 
-    private Path pathOf(String key) {
+    private Path pathOf(String key) throws ObjectStoreException {
         for (String part : key.split("/", -1)) {
             if (part.isEmpty() || part.equals(".") || part.equals("..")) {
                 throw new IllegalArgumentException("Invalid key: " + key);
             }
         }
+        if (ignoresCase) {
+            requireOwnSpelling(key.split("/", 2)[0]);
+        }
         return root.resolve(key);
+    }
+
+    /** Users choose only a key's first part, the cluster id. The other parts are numbers, constants and random ids. */
+    private void requireOwnSpelling(String name) throws ObjectStoreException {
+        try {
+            for (String other : files.list(root)) {
+                if (other.equalsIgnoreCase(name) && !other.equals(name)) {
+                    throw new ObjectStoreException(
+                            Kind.REFUSED,
+                            name + " collides with " + other + ", because the disk of " + root
+                                    + " ignores case; give each cluster its own directory");
+                }
+            }
+        } catch (IOException e) {
+            throw unavailable("list", name, e);
+        }
     }
 
     private void requireRoot() throws ObjectStoreException {

@@ -1,5 +1,6 @@
 package io.flotilla.log.remote.store;
 
+import io.flotilla.log.fs.Platform;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +14,9 @@ public sealed interface StoreUrl {
     record Directory(Path path) implements StoreUrl {
         @Override
         public String toString() {
-            return "file://" + path;
+            return Platform.IS_WINDOWS
+                    ? "file:///" + path.toString().replace('\\', '/').replaceFirst("^/", "")
+                    : "file://" + path;
         }
     }
 
@@ -40,7 +43,9 @@ public sealed interface StoreUrl {
     static StoreUrl parse(String text) {
         Matcher bucket = Bucket.FORM.matcher(text);
         if (text.startsWith("file:///")) {
-            return new Directory(Path.of(text.substring("file://".length())).normalize());
+            boolean hasDrive = Platform.IS_WINDOWS && text.matches("file:///[A-Za-z]:.*");
+            return new Directory(Path.of(text.substring((hasDrive ? "file:///" : "file://").length()))
+                    .normalize());
         } else if (bucket.matches()) {
             String path = bucket.group(2);
             return new Bucket(bucket.group(1), path.isEmpty() ? "" : path.substring(1) + "/");

@@ -93,4 +93,21 @@ class FileObjectStoreTest {
         assertThatThrownBy(() -> StoreUrl.parse("s3://Logs")).hasMessageContaining("lowercase");
         assertThatThrownBy(() -> StoreUrl.parse("s3://logs/../other")).hasMessageContaining("prefix");
     }
+
+    @Test
+    void aClusterIdInAnotherCaseCannotTouchAClustersObjects() throws IOException {
+        files.ignoreCase();
+        files.delete(ROOT);
+        createStore();
+        store.put("prod/-offsets/1", Content.of(BYTES));
+
+        for (ThrowingCallable call : List.<ThrowingCallable>of(
+                () -> store.put("Prod/-offsets/1", Content.of(new byte[1])),
+                () -> store.get("Prod/-offsets/1", 0, 1),
+                () -> store.delete(List.of("Prod/-offsets/1")))) {
+            assertThatThrownBy(call).hasMessageContaining("Prod collides with prod");
+        }
+        assertThat(store.list("Prod/", "").objects()).isEmpty();
+        assertThat(store.get("prod/-offsets/1", 0, 10)).isEqualTo(ByteBuffer.wrap(BYTES));
+    }
 }
