@@ -73,6 +73,7 @@
     <!-- The default suite runs two test JVMs at a time. They end before the optimizing compiler has paid for its work. -->
     <test.forks>2</test.forks>
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
+    <test.access/>
   </properties>
 
   <dependencyManagement>
@@ -158,7 +159,7 @@
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <!-- Netty's leak detection only logs. NoLeaks fails a test in this JVM, and broker processes run with the detection on. -->
-            <argLine>-Xmx1g ${test.jvm} -Dio.netty.leakDetection.level=disabled -XX:+EnableDynamicAgentLoading -Dflotilla.fork=${surefire.forkNumber}</argLine>
+            <argLine>-Xmx1g ${test.jvm} ${test.access} -Dio.netty.leakDetection.level=disabled -XX:+EnableDynamicAgentLoading -Dflotilla.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Output goes to target/surefire-reports/CLASS-output.txt. The extension OutputOnFailure adds its end to a failure. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -223,11 +224,21 @@
   </build>
 
   <profiles>
+    <!-- As bin/flotilla runs on these JDKs. Without the options they warn, and Netty manages memory in another way. -->
+    <profile>
+      <id>native-access</id>
+      <activation><jdk>[24,)</jdk></activation>
+      <properties>
+        <test.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.access>
+      </properties>
+    </profile>
     <!-- Error Prone on all sources and NullAway on main sources, except generated ones and those in .mvn/lint-exempt.properties.
-         Warnings are errors. -Dlint.skip turns all of this off, so that a newer JDK's warnings cannot break a user's build. -->
+         Warnings are errors. Only on JDK 17: each newer javac has further warnings, and changes the internals that Error Prone uses.
+         -Dlint.skip turns all of this off. -->
     <profile>
       <id>lint</id>
       <activation>
+        <jdk>17</jdk>
         <property><name>!lint.skip</name></property>
       </activation>
       <properties>

@@ -45,7 +45,7 @@
         <configuration>
           <!-- What operations allocate is counted: without the records that leak detection makes, and without a compiler that
                removes allocations in one run and not in another. -->
-          <argLine>-Xmx1g -Dio.netty.leakDetection.level=disabled -XX:TieredStopAtLevel=1</argLine>
+          <argLine>-Xmx1g ${test.access} -Dio.netty.leakDetection.level=disabled -XX:TieredStopAtLevel=1</argLine>
           <forkCount>1</forkCount>
         </configuration>
       </plugin>

@@ -13,6 +13,7 @@
   <properties>
     <!-- Without the archive, the lists of its libraries are not needed either. -->
     <assembly.skipAssembly>false</assembly.skipAssembly>
+    <test.pages/>
   </properties>
 
   <dependencies>
@@ -31,7 +32,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- As bin/flotilla runs the simulator: pauses do not matter in virtual time, throughput does. -->
-          <argLine>-Xmx1g -XX:+UseParallelGC -XX:+UseTransparentHugePages -Dio.netty.leakDetection.level=disabled</argLine>
+          <argLine>-Xmx1g -XX:+UseParallelGC ${test.pages} ${test.access} -Dio.netty.leakDetection.level=disabled</argLine>
           <!-- A second JVM would have to compile the same code again. -->
           <forkCount>1</forkCount>
         </configuration>
@@ -134,4 +135,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- JVMs for other systems refuse this option. -->
+    <profile>
+      <id>linux</id>
+      <activation><os><name>linux</name></os></activation>
+      <properties><test.pages>-XX:+UseTransparentHugePages</test.pages></properties>
+    </profile>
+  </profiles>
 </project>

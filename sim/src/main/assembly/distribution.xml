@@ -44,6 +44,7 @@
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/bin</directory>
       <outputDirectory>bin</outputDirectory>
+      <includes><include>flotilla*</include></includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -78,12 +79,13 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>.dockerignore</include>
+        <include>CHANGELOG.md</include>
         <include>CONTRIBUTING.md</include>
         <include>Dockerfile</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
-        <include>NOTICE</include>
         <include>README.md</include>
+        <include>SECURITY.md</include>
       </includes>
     </fileSet>
   </fileSets>

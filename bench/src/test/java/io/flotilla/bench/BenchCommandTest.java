@@ -10,6 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -29,7 +31,6 @@ class BenchCommandTest {
                 "--profile sleep | --profile: there is no 'sleep'",
                 "--profile-event mutex | --profile-event: there is no 'mutex'; there are cpu, alloc, wall",
                 "--data /does/not/exist | --data /does/not/exist: must be a directory that exists",
-                "--data /proc | 0 GB are free in /proc, and brokers may need 41; choose another --data",
                 "--systems flotilla-other | --systems flotilla-other goes together with --other or --other-options",
                 "--from pom.xml | --from pom.xml: must be the raw figures of a comparison",
                 "--other . | --other .: must be a directory with a bin/flotilla",
@@ -63,6 +64,13 @@ class BenchCommandTest {
 
         assertThat(exitCode).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(err.toString()).contains(message);
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "takes /proc for a full disk")
+    void aFullDiskIsRefused() {
+        whatIsWrongIsSaidBeforeAnythingStarts(
+                "--data /proc", "0 GB are free in /proc, and brokers may need 41; choose another --data");
     }
 
     @Test

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class CompletionTest extends CommandFixture {
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "picocli's script uses features of bash 4")
     void bashCompletesCommandsAndOptions() throws IOException, InterruptedException {
         assertThat(flotilla("completion")).isZero();
         String script = out() + """

@@ -27,7 +27,7 @@ class ProcessFiguresTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
     void ofThisProcessAllIsKnown() {
         long pid = ProcessHandle.current().pid();
 

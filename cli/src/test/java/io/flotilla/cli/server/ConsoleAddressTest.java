@@ -34,7 +34,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A console in a cluster of two brokers, and browsers at several loopback addresses, which only Linux has by default. */
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs loopback addresses other than 127.0.0.1")
 class ConsoleAddressTest extends CommandFixture {
     private static final String ALLOWED = "127.0.0.2";
     private static final String DENIED = "127.0.0.5";

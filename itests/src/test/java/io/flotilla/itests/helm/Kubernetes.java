@@ -134,7 +134,7 @@ final class Kubernetes implements AutoCloseable {
 
     private List<String> words(String program, String arguments) {
         List<String> command = new ArrayList<>(List.of(program));
-        command.addAll(List.of(arguments.split(" ", -1)));
+        command.addAll(List.of(Command.split(arguments)));
         return words(command);
     }
 

@@ -50,7 +50,7 @@ public record Cli(String bootstrap, String input, List<String> options) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] words = Stream.concat(
-                        Stream.of((arguments + " --bootstrap " + bootstrap).split(" ", -1)), options.stream())
+                        Stream.of(Command.split(arguments + " --bootstrap " + bootstrap)), options.stream())
                 .toArray(String[]::new);
         int exit = Flotilla.run(new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, words);
         return new Command.Result(exit, out.toString(UTF_8), err.toString(UTF_8));

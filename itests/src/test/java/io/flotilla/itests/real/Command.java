@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A program to run to its end, with what it is told on its standard input. Immutable. */
 public record Command(List<String> words, Path directory, String input, Duration limit) {
@@ -35,6 +36,14 @@ public record Command(List<String> words, Path directory, String input, Duration
 
     public static Command of(String... words) {
         return new Command(List.of(words), Path.of("").toAbsolutePath(), "", LIMIT);
+    }
+
+    /** Splits arguments at spaces, except those in the path of the checkout. */
+    public static String[] split(String arguments) {
+        String checkout = Path.of("").toAbsolutePath().getParent().toString();
+        return Stream.of(arguments.replace(checkout, "\0").split(" ", -1))
+                .map(word -> word.replace("\0", checkout))
+                .toArray(String[]::new);
     }
 
     /** This command with more words at its end. */

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** What the scripts of the container image make of a user's properties, with their absolute paths moved under a directory. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts use the image's bash 4 and GNU tools")
 class ContainerScriptsTest {
     private final Path root = TestDirectory.empty("container-scripts");
     private final Path properties = root.resolve("etc/flotilla/server.properties");
@@ -32,7 +35,7 @@ class ContainerScriptsTest {
     private void install(String name, String script) throws IOException {
         Path file = root.resolve("opt/flotilla/bin").resolve(name);
         Files.createDirectories(file.getParent());
-        Files.writeString(file, script.replaceAll("(?<![\\w.])/(etc|opt|mnt|proc)/", root + "/$1/"));
+        Files.writeString(file, script.replaceAll("(?<![\\w.])/(etc|opt|mnt|proc)/", "'" + root + "'/$1/"));
         assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 

@@ -80,30 +80,26 @@ final class DistributionTest {
     /** Builds the last commit, not the working tree. */
     @Test
     @Tag("full")
-    void twoBuildsOfOneCommitGiveTheSameArchive(@TempDir Path directory) throws IOException {
+    void twoBuildsOfOneCommitGiveTheSameRelease(@TempDir Path directory) throws IOException {
         assumeTrue(Files.exists(REPOSITORY.resolve(".git")), "the sources are not in a git repository");
 
         Path first = build(directory.resolve("first"), "022", "UTC");
-        Path second = build(directory.resolve("another place/second"), "002", "Asia/Tokyo");
+        Path second = build(directory.resolve("another place/second"), "077", "Asia/Tokyo");
 
-        assertThat(Files.mismatch(first, second))
-                .as("the first byte in which the archives differ")
-                .isEqualTo(-1);
+        assertThat(first)
+                .hasSameTextualContentAs(second)
+                .content()
+                .contains(".tar.gz", ".cdx.json", ".tgz", "-javadoc.jar");
     }
 
-    private static Path build(Path home, String umask, String timeZone) throws IOException {
-        Files.createDirectories(home);
-        String script = """
-                umask "$1"
-                git -C "$0" archive HEAD | tar -x --no-same-permissions
-                TZ=$2 mvn -q -B -pl sim -am -Dmaven.test.skip=true -Dlint.skip package
-                """;
-        Command.of("bash", "-eo", "pipefail", "-c", script, REPOSITORY.toString(), umask, timeZone)
-                .in(home)
+    /** Returns the release's checksums. */
+    private static Path build(Path out, String umask, String timeZone) {
+        Command.of("bash", "-c", "umask $1 && TZ=$2 bin/release \"$0\"", out.toString(), umask, timeZone)
+                .in(REPOSITORY)
                 .within(Duration.ofMinutes(10))
                 .run()
                 .orFail();
-        return home.resolve("broker/target/" + Distribution.name() + ".tar.gz");
+        return out.resolve("SHA256SUMS");
     }
 
     private static List<String> jars() throws IOException {

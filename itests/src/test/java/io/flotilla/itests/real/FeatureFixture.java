@@ -71,9 +71,7 @@ final class FeatureFixture {
         properties.put("super.users", "User:ANONYMOUS");
         properties.put("inter.broker.secret", "only-for-this-fixture");
         properties.put("remote.log.storage.system.enable", "true");
-        properties.put(
-                "remote.storage.url",
-                Files.createDirectories(data.resolve("bucket")).toUri().toString());
+        properties.put("remote.storage.url", "file://" + Files.createDirectories(data.resolve("bucket")));
         return properties;
     }
 

@@ -23,7 +23,7 @@ final class Rehearsal {
 
     /** Returns once the command writes. Spaces separate the options. */
     Rehearsal(String bootstrap, String options) {
-        String[] words = ("cluster test --json --bootstrap " + bootstrap + " " + options).split(" ", -1);
+        String[] words = Command.split("cluster test --json --bootstrap " + bootstrap + " " + options);
         exitCode = CompletableFuture.supplyAsync(
                 () -> Flotilla.run(InputStream.nullInputStream(), out, err, words),
                 task -> new Thread(task, "cluster test").start());

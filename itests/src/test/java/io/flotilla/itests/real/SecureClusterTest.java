@@ -126,7 +126,7 @@ class SecureClusterTest {
 
     private Command flotilla(String arguments) {
         return Command.of("env", "FLOTILLA_NO_BUILD=1", SCRIPT)
-                .and(arguments.split(" ", -1))
+                .and(Command.split(arguments))
                 .in(dir);
     }
 }

@@ -356,6 +356,6 @@ final class TlsNetworkTest {
     }
 
     private void openssl(String arguments) {
-        Command.of("openssl").and(arguments.split(" ", -1)).in(directory).run().orFail();
+        Command.of("openssl").and(Command.split(arguments)).in(directory).run().orFail();
     }
 }
