@@ -45,6 +45,8 @@ final class StoredStateUpgradeTest {
     void aWeekOfGroupsAndIdsSurvivesAnUpgradeAndTheLossOfABroker() throws Exception {
         Release previous = Release.build(Release.SECOND_COMMIT);
         try (ProcessCluster cluster = ProcessCluster.stopped(3, TestDirectory.empty("stored-state-upgrade"))) {
+            // A stack trace for every buffer would make the filling take many minutes.
+            cluster.setJvmOptions("-Dio.netty.leakDetection.level=disabled");
             for (int id = 1; id <= 3; id++) {
                 cluster.startBroker(id, previous, FEW_PARTITIONS);
             }
