@@ -266,9 +266,13 @@ class WallsTest {
                     access -> BANNED_CALLS.contains(access.getTargetOwner().getName() + "."
                             + access.getTarget().getName())));
 
+    /** The followers of all loops queue in one IntakeBudget, because a budget must not be divided by the loops. */
     @ArchTest
-    static final ArchRule stateNeedsNoLocks =
-            noMethods().that().areDeclaredInClassesThat(not(ADAPTERS)).should().haveModifier(JavaModifier.SYNCHRONIZED);
+    static final ArchRule stateNeedsNoLocks = noMethods()
+            .that()
+            .areDeclaredInClassesThat(not(ADAPTERS.or(named("io.flotilla.raft.host.IntakeBudget"))))
+            .should()
+            .haveModifier(JavaModifier.SYNCHRONIZED);
 
     // What the byte code does not show.
 

@@ -228,8 +228,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         return shards.stream().mapToLong(shard -> shard.upkeep().visits()).sum();
     }
 
-    /** Limits what this broker sends in all, per second, to new replicas that copy a log. */
-    public synchronized void limitCopying(long bytesPerSecond) {
+    /** Limits what this broker sends in all, per second, to new replicas that copy a log. Runs on the metadata loop. */
+    public void limitCopying(long bytesPerSecond) {
         if (bytesPerSecond != copyBytesPerSecond) {
             copyBytesPerSecond = bytesPerSecond;
             // A new bucket, so that debts at a low rate do not outlast it.
