@@ -15,14 +15,17 @@ import java.util.List;
 /** Appends that follow each other in a segment and become one gathering write. Touched by the flushing thread only. */
 final class AppendGroup {
     private static final int MOST_BUFFERS = 512;
+    private static final int PAGE_BYTES = 4096;
 
     /**
      * One of them; it holds a reference to the bytes.
      *
+     * @param start where its first batch begins in the segment; before {@code position} once a head was split off
      * @param partial whether it may end inside a batch, so that writing it completes no entry
      */
     record Append(
             Segment segment,
+            long start,
             long position,
             ByteBuf bytes,
             int generation,
@@ -31,16 +34,28 @@ final class AppendGroup {
             int entries,
             boolean partial)
             implements WriteQueue.Work {
+        long end() {
+            return position + bytes.readableBytes();
+        }
+
+        /**
+         * The longest {@link #head} within so many bytes, or 0. It ends at a page boundary, because recovery recognizes a torn write by
+         * whole sectors of zeros.
+         */
+        int headLength(long maxBytes) {
+            return (int) Math.max(0, (position + maxBytes) / PAGE_BYTES * PAGE_BYTES - position);
+        }
+
         /** The first bytes, with a reference of their own. */
         Append head(int length) {
             ByteBuf head = bytes.retainedSlice(bytes.readerIndex(), length);
-            return new Append(segment, position, head, generation, lastIndex - entries, term, 0, true);
+            return new Append(segment, start, position, head, generation, lastIndex - entries, term, 0, true);
         }
 
         /** What follows the {@link #head}, with a reference of its own. */
         Append after(int length) {
             ByteBuf rest = bytes.retainedSlice(bytes.readerIndex() + length, bytes.readableBytes() - length);
-            return new Append(segment, position + length, rest, generation, lastIndex, term, entries, false);
+            return new Append(segment, start, position + length, rest, generation, lastIndex, term, entries, false);
         }
     }
 
@@ -82,10 +97,10 @@ final class AppendGroup {
         return fallback;
     }
 
-    /** Whether another append is too much for a write of so many bytes, or of another segment. */
+    /** Whether another append is too much for a write whose batches may span so many bytes, or of another segment. */
     boolean isFullFor(Append next, long mostBytes) {
         return !isEmpty()
-                && (bytes + next.bytes().readableBytes() > mostBytes
+                && (next.end() - first().start() > mostBytes
                         || bufferCount >= MOST_BUFFERS
                         || next.segment() != first().segment());
     }

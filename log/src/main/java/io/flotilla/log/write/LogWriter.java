@@ -5,7 +5,6 @@ import io.flotilla.log.flush.Priority;
 import io.flotilla.log.flush.RedoTarget;
 import io.flotilla.log.flush.TurnFlush;
 import io.flotilla.log.fs.ShortageException;
-import io.flotilla.log.loop.LazyExecutor;
 import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.model.LogFailure;
@@ -20,7 +19,6 @@ import io.flotilla.log.write.WriteQueue.Work;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 
 /**
  * Carries out, in order and in the background, what a log's loop decided: appends, and the {@link LogSteps} that change files. Consecutive
@@ -30,7 +28,7 @@ import java.util.function.BooleanSupplier;
 public final class LogWriter extends RedoTarget {
     /**
      * Most bytes written between two syncs, except that one batch may be larger. Recovery relies on it: no interrupted write
-     * explains a bad place further than this before good batches.
+     * explains a bad place further than this before good batches. A batch that spans rounds counts whole in each.
      */
     public static final int MOST_UNSYNCED_BYTES = 4 << 20;
 
@@ -54,25 +52,15 @@ public final class LogWriter extends RedoTarget {
     private final LogSteps steps;
     private final WriteQueue queue;
     private volatile Priority priority = Priority.RECORDS;
-    private volatile boolean caching;
-    private volatile long syncInterval = Long.MAX_VALUE;
-    private volatile long mustSyncIndex;
     /** Why nothing more is to be written though the directory works; null as long as it is. */
     private volatile LogFailure discarded;
 
     private final TurnFlush turns;
-    private volatile boolean awaited = true;
-    private final BooleanSupplier isAwaited = () -> awaited;
 
     // Touched by the flushing thread only.
     private final ActiveFile file;
     private final AppendGroup group = new AppendGroup();
-    private long unsyncedEntries;
-    /** The last complete append among the unsynced bytes, or null. */
-    private Append lastWritten;
-
-    /** Some of the unsynced bytes must not be reported before they are synced. */
-    private boolean syncDue;
+    private final AppendWriter appends;
     /** How much of the queue goes to the redo journal in this round. */
     private int redoAppends;
 
@@ -94,27 +82,28 @@ public final class LogWriter extends RedoTarget {
         this.turns = flusher.turnsOf(loop);
         this.queue = new WriteQueue(flusher);
         this.file = new ActiveFile(this, files, flusher, openSegments);
+        this.appends = new AppendWriter(group, queue, file, loop, progress);
         this.steps = new LogSteps(this, file, files, loop);
     }
 
     /** Whether to report appends once written, and sync them later. See {@link LogSteps#setCaching}. */
     public void setCaching(boolean caching) {
-        this.caching = caching;
+        appends.caching = caching;
     }
 
     /** With caching, the write that brings the unsynced entries to this number is synced before it is reported. Any thread. */
     public void setSyncInterval(long entries) {
-        syncInterval = entries;
+        appends.syncInterval = entries;
     }
 
     /** Whether reports of appends wake the loop. If not, they wait there until something else does. On the loop only. */
     public void setAwaited(boolean awaited) {
-        this.awaited = awaited;
+        appends.awaited = awaited;
     }
 
     /** Also with caching, appends up to this index are reported only once they are synced. Call it before queueing the last of them. */
     public void requireSync(long index) {
-        mustSyncIndex = index;
+        appends.mustSyncIndex = index;
     }
 
     /** Queues an append; takes a reference to the bytes of its own. {@link #kick} when all is queued. */
@@ -222,7 +211,7 @@ public final class LogWriter extends RedoTarget {
         drop();
         if (discarded.kind() == LogFailure.Kind.UNREADABLE && !queue.isAbandoned()) {
             // It is opened again after this, and may be cut or repaired then.
-            sync();
+            appends.sync();
             bar();
         }
         file.close();
@@ -240,13 +229,11 @@ public final class LogWriter extends RedoTarget {
         try {
             group.restoreBuffers();
             boolean drained = drain(allowance() - group.bytes());
-            writeGroup();
-            if (!caching || syncDue) {
-                syncAppends();
-            }
+            appends.writeGroup();
+            appends.syncIfDue();
             if (file.wasOpenedOverLimit()) {
                 // The files that make way for it close in the next round, and this one may open thousands.
-                sync();
+                appends.sync();
                 file.close();
             }
             if (!drained) {
@@ -270,12 +257,13 @@ public final class LogWriter extends RedoTarget {
             queue.begin(work);
             if (work instanceof Append append) {
                 if (group.isFullFor(append, MOST_UNSYNCED_BYTES)) {
-                    writeGroup();
+                    appends.writeGroup();
                 }
                 if (append.bytes().readableBytes() > left) {
-                    if (left > 0) {
+                    int head = append.headLength(left);
+                    if (head > 0) {
                         // To recovery, a batch that lacks its end is an interrupted write.
-                        group.add(queue.split(append, (int) left));
+                        group.add(queue.split(append, head));
                     }
                     return false;
                 }
@@ -284,8 +272,8 @@ public final class LogWriter extends RedoTarget {
             } else if (((Change) work).step() instanceof LogSteps.IndependentStep step) {
                 step.run();
             } else {
-                writeGroup();
-                sync();
+                appends.writeGroup();
+                appends.sync();
                 ((Change) work).step().run();
             }
             queue.finishCurrent();
@@ -304,33 +292,8 @@ public final class LogWriter extends RedoTarget {
 
     @Override
     public void drop() {
-        releaseGroup();
+        appends.releaseGroup();
         queue.dropCurrent();
-    }
-
-    private void writeGroup() throws IOException {
-        if (group.isEmpty()) {
-            return;
-        }
-        if (file.unsyncedBytes() > 0 && file.unsyncedBytes() + group.bytes() > MOST_UNSYNCED_BYTES) {
-            syncAppends();
-        }
-        group.write(file.open(group.first().segment().baseOffset()));
-        file.addUnsynced(group.bytes());
-        unsyncedEntries += group.entries();
-        lastWritten = group.lastComplete(lastWritten);
-        syncDue |= group.first().lastIndex() - group.first().entries() < mustSyncIndex;
-        releaseGroup();
-        if (caching && unsyncedEntries >= syncInterval) {
-            syncAppends();
-        } else if (caching && !syncDue) {
-            reportWritten(false);
-        }
-    }
-
-    private void releaseGroup() {
-        queue.subtract(group.bytes());
-        group.clear();
     }
 
     // The same by way of the redo journal.
@@ -339,7 +302,7 @@ public final class LogWriter extends RedoTarget {
     protected int redoBytes() {
         redoAppends = 0;
         if (discarded != null
-                || caching
+                || appends.caching
                 || file.unsyncedBytes() > 0
                 || queue.hasCurrent()
                 || !group.isEmpty()
@@ -386,9 +349,7 @@ public final class LogWriter extends RedoTarget {
 
     @Override
     protected void redone(TaskBatch reports) {
-        file.addJournaled(group.bytes());
-        reports.add(loop, reportOf(group.last(), true), isAwaited);
-        releaseGroup();
+        appends.groupJournaled(reports);
     }
 
     @Override
@@ -409,34 +370,6 @@ public final class LogWriter extends RedoTarget {
     void closeFileSoon() {
         then(file::close);
         kick();
-    }
-
-    /** Makes everything written durable, where it was written. */
-    private void sync() throws IOException {
-        syncAppends();
-        if (file.journaledBytes() > 0) {
-            file.sync();
-        }
-    }
-
-    private void syncAppends() throws IOException {
-        if (file.unsyncedBytes() > 0) {
-            file.sync();
-            unsyncedEntries = 0;
-            syncDue = false;
-            reportWritten(true);
-            lastWritten = null;
-        }
-    }
-
-    private void reportWritten(boolean synced) {
-        if (lastWritten != null) {
-            LazyExecutor.submit(loop, reportOf(lastWritten, synced), isAwaited);
-        }
-    }
-
-    private Runnable reportOf(Append done, boolean synced) {
-        return () -> progress.done(done.generation(), done.lastIndex(), done.term(), synced);
     }
 
     /** Drops what is queued and reports the failure. Any thread. */

@@ -47,6 +47,7 @@ final class WriteQueue implements Iterable<WriteQueue.Work> {
         queue.add(new Append(
                 chunk.segment(),
                 chunk.position(),
+                chunk.position(),
                 chunk.bytes().retain(),
                 generation,
                 chunk.lastIndex(),
