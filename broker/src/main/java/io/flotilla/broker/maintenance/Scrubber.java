@@ -23,8 +23,10 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +74,9 @@ public final class Scrubber {
     /** The index up to which the partition is read whose turn it is. */
     private long endIndex;
 
+    /** The partitions led here when the pass began. They keep their turns, because a new leader's pass may be past them already. */
+    private Set<PartitionId> ledAtStart = Set.of();
+
     /** The rate that finishes the current pass in time. */
     private long minBytesPerSecond;
 
@@ -115,6 +120,7 @@ public final class Scrubber {
 
     private CompletableFuture<Void> pass() {
         pass = new CompletableFuture<>();
+        ledAtStart = replicas.all().stream().filter(Replica::isLeading).map(Replica::id).collect(Collectors.toSet());
         return Slices.<Replica, Long>collect(
                         replicas.all(),
                         Replica::loop,
@@ -159,7 +165,7 @@ public final class Scrubber {
             return;
         }
         Replica replica = left.poll();
-        while (replica != null && !replica.isLeading()) {
+        while (replica != null && !isDue(replica)) {
             replica = left.poll();
         }
         if (replica == null) {
@@ -168,6 +174,10 @@ public final class Scrubber {
             endIndex = Long.MAX_VALUE;
             scrub(replica, 0);
         }
+    }
+
+    private boolean isDue(Replica replica) {
+        return replica.isLeading() || (replica.isServing() && ledAtStart.contains(replica.id()));
     }
 
     private void scrub(Replica replica, long firstIndex) {

@@ -87,6 +87,33 @@ class ScrubberTest extends RecoveryFixture {
     }
 
     @Test
+    void aPartitionKeepsItsTurnWhenItsLeadershipMovesAway() {
+        fillSegments(SEGMENTS);
+        int leader = cluster.awaitLeader();
+        cluster.createTopic("waits", 1);
+        Replica later = cluster.replica("waits", leader);
+        assertThat(later.id()).isGreaterThan(cluster.replica(leader).id());
+        moveLeadership("waits", leader);
+        cluster.produce("waits", leader, Batches.of("record"));
+
+        cluster.broker(leader).scrubber(SETTINGS, Processors.FREE, metrics).start();
+        cluster.loop.advance(INTERVAL_MS + 500);
+        moveLeadership("waits", leader % 3 + 1);
+        cluster.await(() -> passes() == 1);
+
+        assertThat(metrics.scrubbedBytes.value())
+                .isEqualTo(cluster.replica(leader).log().sizeInBytes() + later.log().sizeInBytes());
+    }
+
+    private void moveLeadership(String topic, int to) {
+        for (int broker = 1; broker <= 3; broker++) {
+            Replica replica = cluster.replica(topic, broker);
+            cluster.loop.execute(() -> replica.group().transferLeadership(to));
+        }
+        cluster.await(cluster.replica(topic, to)::isLeading);
+    }
+
+    @Test
     void theRateRisesToFinishAPassInTime() {
         fillSegments(SEGMENTS);
         scrubFor(new Scrubber.Settings(INTERVAL_MS, 1, 3), 4_000);
