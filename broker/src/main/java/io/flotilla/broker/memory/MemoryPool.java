@@ -160,7 +160,7 @@ public final class MemoryPool {
             if (cancelled != null) {
                 waiters.remove(waiter);
             }
-            waitedNanos.addAndGet(nanoTime.getAsLong() - sinceNanos);
+            recordWait(nanoTime.getAsLong() - sinceNanos);
         });
         // Bytes that were freed meanwhile woke nobody.
         grant();
@@ -197,6 +197,11 @@ public final class MemoryPool {
 
     public long refusals() {
         return refusals.get();
+    }
+
+    /** Counts a finished wait, for a user that keeps its own queue. */
+    public void recordWait(long nanos) {
+        waitedNanos.addAndGet(nanos);
     }
 
     /** The sum of all finished waits. */

@@ -30,7 +30,7 @@ class ReplicaStorageTest {
                 leader,
                 replica.log(),
                 replica.directory().journal(),
-                new IntakeBudget(() -> 1, bytes -> {}),
+                new IntakeBudget(() -> 1, bytes -> {}, nanos -> {}),
                 cluster.broker(leader).shards().shardOf(replica.id()),
                 failures::add,
                 () -> {},

@@ -7,7 +7,6 @@ import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.RaftMessage;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -29,7 +28,7 @@ final class FollowerPace implements IntakeBudget.Waiter {
     private final RaftCore core;
     private final GroupStorage storage;
     private final IntakeBudget budget;
-    private final Executor loop;
+    private final GroupHost host;
 
     /** The appends that are not durable yet. Their bytes are acquired from the budget. */
     private final Window held = Window.unlimited();
@@ -48,15 +47,17 @@ final class FollowerPace implements IntakeBudget.Waiter {
     /** An acknowledgement waits for a turn. */
     private boolean waiting;
 
+    private long waitingSinceNanos;
+
     /** The next acknowledgement has had its turn. */
     private boolean hasTurn;
 
-    FollowerPace(RaftGroup group, GroupStorage storage, Executor loop) {
+    FollowerPace(RaftGroup group, GroupStorage storage, GroupHost host) {
         this.group = group;
         this.core = group.core();
         this.storage = storage;
         this.budget = storage.intakeBudget();
-        this.loop = loop;
+        this.host = host;
     }
 
     /**
@@ -96,6 +97,7 @@ final class FollowerPace implements IntakeBudget.Waiter {
         storage.setCatchingUp(priority == Priority.CATCH_UP);
         // A broker that returns is behind on all groups at once, while its memory is still free.
         if (!hasTurn && (behind || budget.mustWait(priority))) {
+            waitingSinceNanos = waiting ? waitingSinceNanos : host.nanoTime();
             waiting = true;
             budget.await(this, priority, Math.max(expectedBytes, behind ? FollowerFeed.MAX_PAYLOAD_BYTES : 0));
             return false;
@@ -118,7 +120,7 @@ final class FollowerPace implements IntakeBudget.Waiter {
 
     @Override
     public void granted(long bytes) {
-        loop.execute(() -> {
+        host.loop().execute(() -> {
             if (waiting) {
                 reservedBytes += bytes;
                 turnTicks = TURN_TICKS;
@@ -173,7 +175,7 @@ final class FollowerPace implements IntakeBudget.Waiter {
         hasTurn = false;
         if (waiting) {
             waiting = false;
-            budget.cancel(this);
+            budget.endWait(this, host.nanoTime() - waitingSinceNanos);
         }
     }
 

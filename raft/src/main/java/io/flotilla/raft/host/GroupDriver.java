@@ -76,7 +76,7 @@ final class GroupDriver {
         this.outbox = outbox;
         this.host = host;
         this.succession = succession;
-        this.pace = new FollowerPace(group, storage, host.loop());
+        this.pace = new FollowerPace(group, storage, host);
         this.entries = new EntryBytes(storage);
         this.feed = new FollowerFeed(group, storage, outbox, host);
         this.snapshots = new SnapshotFeed(group, storage, outbox, host.linkThrottle());

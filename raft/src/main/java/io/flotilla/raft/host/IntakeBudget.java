@@ -49,6 +49,7 @@ public final class IntakeBudget {
 
     private final LongSupplier limitBytes;
     private final LongConsumer onUse;
+    private final LongConsumer onWait;
     private final AtomicLong usedBytes = new AtomicLong();
 
     /** One for each priority, in their order. */
@@ -61,9 +62,11 @@ public final class IntakeBudget {
     /**
      * @param limitBytes read at every use, so it may change
      * @param onUse gets every change of the bytes in use, on any thread
+     * @param onWait gets the nanoseconds of every finished wait for a turn, on any thread
      */
-    public IntakeBudget(LongSupplier limitBytes, LongConsumer onUse) {
+    public IntakeBudget(LongSupplier limitBytes, LongConsumer onUse, LongConsumer onWait) {
         this.onUse = onUse;
+        this.onWait = onWait;
         this.limitBytes = limitBytes;
     }
 
@@ -109,7 +112,8 @@ public final class IntakeBudget {
     }
 
     /** Takes a follower out of the queue. Its turn may already be on the way to it. */
-    synchronized void cancel(Waiter waiter) {
+    synchronized void endWait(Waiter waiter, long waitedNanos) {
+        onWait.accept(waitedNanos);
         lines.forEach(line -> line.remove(waiter));
     }
 

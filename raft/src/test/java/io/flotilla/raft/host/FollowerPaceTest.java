@@ -19,13 +19,14 @@ class FollowerPaceTest extends ThreeBrokers {
 
     private long usedBytes;
     private long peakBytes;
+    private long waitedNanos;
 
     @BeforeEach
     void fallBehind() {
         cluster.node(3).budget = new IntakeBudget(() -> LIMIT, change -> {
             usedBytes += change;
             peakBytes = Math.max(peakBytes, usedBytes);
-        });
+        }, nanos -> waitedNanos += nanos);
         for (int group = 0; group < GROUPS; group++) {
             cluster.openEverywhere(group);
         }
@@ -52,12 +53,14 @@ class FollowerPaceTest extends ThreeBrokers {
                 follower.storage.releaseSyncs();
                 follower.storage.holdSyncs = true;
             }
+            cluster.nanoTime++;
             cluster.tick(1);
         }
 
         assertThat(followers())
                 .allSatisfy(follower -> assertThat(follower.storage.records()).hasSize(ENTRIES));
         assertThat(peakBytes).isLessThan(LIMIT);
+        assertThat(waitedNanos).isPositive();
         assertThat(usedBytes).isZero();
         assertThat(cluster.bytes).isLessThan(5L * GROUPS * ENTRIES * ENTRY.length() / 4);
         assertThat(cluster.node(3).host.isIdle()).isTrue();

@@ -167,7 +167,7 @@ final class HostCluster {
         final Set<GroupId> elsewhere = new HashSet<>();
 
         /** For the groups that it opens from now on. */
-        IntakeBudget budget = new IntakeBudget(() -> 1 << 30, change -> {});
+        IntakeBudget budget = new IntakeBudget(() -> 1 << 30, change -> {}, nanos -> {});
 
         /** Delivers the frames that others send to it. */
         Executor inbound = queue::add;

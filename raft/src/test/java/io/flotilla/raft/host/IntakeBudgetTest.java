@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IntakeBudgetTest {
-    private final IntakeBudget budget = new IntakeBudget(() -> 1_600, change -> {});
+    private final IntakeBudget budget = new IntakeBudget(() -> 1_600, change -> {}, nanos -> {});
     private final List<String> turns = new ArrayList<>();
 
     @Test
