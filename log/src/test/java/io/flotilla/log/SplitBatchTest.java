@@ -44,12 +44,14 @@ class SplitBatchTest {
             ends.add(fixture.log.sizeInBytes());
         }
         flush();
-        long split = syncs.stream().filter(end -> !ends.contains(end)).findFirst().orElseThrow();
+        long split =
+                syncs.stream().filter(end -> !ends.contains(end)).findFirst().orElseThrow();
 
         long sector = (split / SECTOR + lostSector) * SECTOR;
         losePower(syncs.get(syncs.indexOf(split) + 1), Math.max(split, sector), sector + SECTOR);
 
-        assertThat(fixture.open().lastIndex()).isEqualTo(1 + ends.stream().filter(end -> end < split).count());
+        assertThat(fixture.open().lastIndex())
+                .isEqualTo(1 + ends.stream().filter(end -> end < split).count());
         fixture.close();
     }
 

@@ -288,7 +288,10 @@ public final class ReplicaOpener {
     private IntakeBudget intakeBudget(LogDirectory directory) {
         return intakeBudgets.computeIfAbsent(directory.path(), path -> {
             MemoryPool pool = environment.memory().pool(Pool.REPLICATION);
-            return new IntakeBudget(() -> rules.serving().followerBytes(pool.limitBytes() / directoryCount), pool::add, pool::recordWait);
+            return new IntakeBudget(
+                    () -> rules.serving().followerBytes(pool.limitBytes() / directoryCount),
+                    pool::add,
+                    pool::recordWait);
         });
     }
 

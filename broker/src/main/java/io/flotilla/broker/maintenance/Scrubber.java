@@ -120,7 +120,10 @@ public final class Scrubber {
 
     private CompletableFuture<Void> pass() {
         pass = new CompletableFuture<>();
-        ledAtStart = replicas.all().stream().filter(Replica::isLeading).map(Replica::id).collect(Collectors.toSet());
+        ledAtStart = replicas.all().stream()
+                .filter(Replica::isLeading)
+                .map(Replica::id)
+                .collect(Collectors.toSet());
         return Slices.<Replica, Long>collect(
                         replicas.all(),
                         Replica::loop,

@@ -36,7 +36,7 @@ final class ReplicaUpkeep {
     /** Bounds how long a replica reports an old size after a change that it does not hear of, such as a repair. */
     private static final long MAX_REST_MS = 3_600_000;
 
-    /** The heap of an empty replica with its Raft group and its partition's metadata, as measured. */
+    /** The estimated heap of an empty replica with its Raft group and its partition's metadata. */
     private static final int REPLICA_BYTES = 7 << 10;
 
     /**

@@ -102,7 +102,8 @@ class ScrubberTest extends RecoveryFixture {
         cluster.await(() -> passes() == 1);
 
         assertThat(metrics.scrubbedBytes.value())
-                .isEqualTo(cluster.replica(leader).log().sizeInBytes() + later.log().sizeInBytes());
+                .isEqualTo(cluster.replica(leader).log().sizeInBytes()
+                        + later.log().sizeInBytes());
     }
 
     private void moveLeadership(String topic, int to) {

@@ -14,7 +14,7 @@ final class Producer {
     /** Batches that can be told when repeated: as many as a client keeps in flight (KIP-98). */
     static final int REMEMBERED = 5;
 
-    // Measured. The first includes the producer's place in its log's table, and the last the list of markers.
+    // Estimates. The first includes the producer's place in its log's table, and the last the list of markers.
     private static final int OWN_BYTES = 112;
     private static final int BATCH_BYTES = 60;
     private static final int MARKER_BYTES = 96;

@@ -2,7 +2,7 @@ package io.flotilla.log.segment;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Estimates the heap that grows with a log's history. The sizes are measured, and the test of an aged broker checks their sum. */
+/** Estimates the heap that grows with a log's history. The test of an aged broker checks only the sum of these estimates. */
 @NullMarked
 public final class LogHeap {
     private static final int SEGMENT_BYTES = 84;

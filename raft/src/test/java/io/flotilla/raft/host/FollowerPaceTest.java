@@ -23,10 +23,13 @@ class FollowerPaceTest extends ThreeBrokers {
 
     @BeforeEach
     void fallBehind() {
-        cluster.node(3).budget = new IntakeBudget(() -> LIMIT, change -> {
-            usedBytes += change;
-            peakBytes = Math.max(peakBytes, usedBytes);
-        }, nanos -> waitedNanos += nanos);
+        cluster.node(3).budget = new IntakeBudget(
+                () -> LIMIT,
+                change -> {
+                    usedBytes += change;
+                    peakBytes = Math.max(peakBytes, usedBytes);
+                },
+                nanos -> waitedNanos += nanos);
         for (int group = 0; group < GROUPS; group++) {
             cluster.openEverywhere(group);
         }
