@@ -43,6 +43,8 @@ import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.InitProducerIdRequest;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
+import io.flotilla.wire.message.ListIdleGroupsRequest;
+import io.flotilla.wire.message.ListIdleGroupsResponse;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.ListTransactionsResponse;
 import io.flotilla.wire.message.MetadataRequest;
@@ -103,6 +105,13 @@ class AclsTest {
                                 client, coordinator, ListGroupsRequest.builder().build()))
                         .groups())
                 .extracting(ListGroupsResponse.Group::groupId)
+                .containsExactly("mine");
+        assertThat(((ListIdleGroupsResponse) cluster.ask(
+                                client,
+                                coordinator,
+                                ListIdleGroupsRequest.builder().build()))
+                        .groups())
+                .extracting(ListIdleGroupsResponse.Group::groupId)
                 .containsExactly("mine");
         OffsetFetchRequest allOffsets = OffsetFetchRequest.builder()
                 .groups(List.of(OffsetFetchRequest.Group.builder()

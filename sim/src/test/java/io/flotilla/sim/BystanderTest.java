@@ -45,6 +45,9 @@ class BystanderTest {
     private final CalmCluster cluster = new CalmCluster(Map.of(
             "queued.max.request.bytes",
             String.valueOf(BUDGET),
+            // Fetches shrink from a third of this.
+            "memory.responses.max.bytes",
+            String.valueOf(6 << 20),
             "socket.request.max.bytes",
             String.valueOf(BUDGET),
             "remote.log.storage.system.enable",

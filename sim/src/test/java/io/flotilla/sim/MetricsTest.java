@@ -10,6 +10,8 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetCommitResponse;
 import io.flotilla.wire.message.ProduceRequest;
@@ -123,6 +125,25 @@ class MetricsTest {
         cluster.broker(4).kill();
         cluster.run(3_000);
         assertThat(scrape(2)).doesNotContainKey(LAG_RECORDS).containsEntry("flotilla_group_lag_unknown_offsets", 1L);
+    }
+
+    @Test
+    void aShorterRetentionFreesAnIdleGroupAtOnce() throws IOException {
+        start(Map.of(), 4);
+        commit("g", 0);
+        for (int second = 0; second <= 60; second++) {
+            cluster.run(1_000);
+        }
+        assertThat(scrape(2)).containsKey(LAG_RECORDS);
+
+        var oneMinute = new IncrementalAlterConfigsRequest.Config("offsets.retention.minutes", (byte) 0, "1");
+        var allBrokers = new IncrementalAlterConfigsRequest.Resource((byte) 4, "", List.of(oneMinute));
+        producer.ask(
+                1,
+                new IncrementalAlterConfigsRequest(List.of(allBrokers), false),
+                1,
+                IncrementalAlterConfigsResponse.class);
+        assertThat(scrape(2)).doesNotContainKey(LAG_RECORDS).containsEntry("flotilla_group_coordinator_heap_bytes", 0L);
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class HeapAccount {
     /** What the account itself takes for each id. */
-    private static final int ENTRY_BYTES = 64;
+    private static final int ENTRY_BYTES = 72;
 
     private final StateMemory memory;
 
@@ -24,9 +24,15 @@ public final class HeapAccount {
     private static final class Charge {
         Holder holder;
         long bytes;
+        long peakBytes;
 
         Charge(Holder holder) {
             this.holder = holder;
+        }
+
+        /** The last step may pass the peak, because callers overestimate their growth. */
+        boolean isReturning(long growth) {
+            return bytes < peakBytes && growth <= peakBytes;
         }
     }
 
@@ -63,7 +69,8 @@ public final class HeapAccount {
         Charge charge = charges.getOrDefault(id, new Charge(Holder.of(caller(id), id)));
         boolean admitted = isNew
                 ? memory.admitsNew(charge.holder, growth)
-                : memory.admitsExisting(charge.holder, charge.bytes, growth);
+                : memory.admitsExisting(charge.holder, charge.bytes, growth)
+                        || (charge.isReturning(growth) && memory.admitsReturning(growth));
         if (!admitted) {
             throw memory.refuse(growth);
         }
@@ -77,6 +84,7 @@ public final class HeapAccount {
         int idsBefore = charges.size();
         Charge charge = charges.computeIfAbsent(id, first -> new Charge(holderOf(id)));
         charge.bytes += growth;
+        charge.peakBytes = Math.max(charge.peakBytes, charge.bytes);
         if (charge.bytes == 0) {
             charges.remove(id);
         }

@@ -6,14 +6,16 @@ import io.flotilla.wire.frame.ErrorCode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides who may add stored state to a pool. Below the limit, everybody may. Above it lies a reserve, which closes to the largest
- * holders first: new ids may use up to half of it, and existing ids all of it. Sizes are bytes. Thread-safe; callers that ask at the same
- * time may each get the same capacity.
+ * holders first: new ids may use up to half of it, and existing ids all of it. An id that only returns to an earlier size has a second
+ * reserve, in the heap's headroom. Sizes are bytes. Thread-safe; callers that ask at the same time may each get the same capacity.
  */
 @NullMarked
 public final class StateMemory {
@@ -35,6 +37,9 @@ public final class StateMemory {
 
     /** The lowest use since it was last below the limit, or since state was loaded. The reserve starts here if the limit is lower. */
     private final AtomicLong admittedBytes = new AtomicLong();
+
+    /** What {@link #holdRequest} has added to the pool. */
+    private final AtomicLong requestBytes = new AtomicLong();
 
     private volatile long lastRefusedBytes;
 
@@ -69,13 +74,20 @@ public final class StateMemory {
                 .toList();
     }
 
-    /** Returns whether a request of an existing id may wait on the heap. */
-    public boolean admitsRequest(long growth) {
-        return excessBytes(growth) <= reserveBytes() / 2;
+    /** Runs a request and counts it while it waits, or refuses it. Requests keep a part that stored state cannot take, so groups can rebalance. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The caller handles the request's failure.
+    public <R> CompletableFuture<R> holdRequest(long bytes, Supplier<CompletableFuture<R>> request) {
+        if (excessBytes(bytes) > reserveBytes() / 2 && requestBytes.get() + bytes > minReserveBytes / 4) {
+            return CompletableFuture.failedFuture(refuse(bytes));
+        }
+        CompletableFuture<R> response = pool.hold(bytes, request.get());
+        requestBytes.addAndGet(bytes);
+        response.whenComplete((result, failure) -> requestBytes.addAndGet(-bytes));
+        return response;
     }
 
     /** Counts and logs a refusal. Clients retry after the returned error. */
-    public CoordinatorException refuse(long growth) {
+    CoordinatorException refuse(long growth) {
         lastRefusedBytes = growth;
         return new CoordinatorException(ErrorCode.COORDINATOR_NOT_AVAILABLE, pool.refuse());
     }
@@ -94,6 +106,11 @@ public final class StateMemory {
     boolean admitsExisting(Holder holder, long idBytes, long growth) {
         double reserve = (double) reserveBytes();
         return excessBytes(growth) <= reserve * (1 - share(holder) / 4) - Math.min(reserve, (double) idBytes) / 4;
+    }
+
+    /** Members that rejoin and transactions that repeat go on after growing ids have used up the first reserve. */
+    boolean admitsReturning(long growth) {
+        return excessBytes(growth) <= reserveBytes() + minReserveBytes;
     }
 
     /** Returns the instance under which an id counts, which many ids share. */

@@ -74,9 +74,7 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
         if (bytes <= 0) {
             return submit(groupId, command);
         }
-        return heap.admitsRequest(bytes)
-                ? heap.pool().hold(bytes, submit(groupId, command))
-                : CompletableFuture.failedFuture(heap.refuse(bytes));
+        return heap.holdRequest(bytes, () -> submit(groupId, command));
     }
 
     @Override

@@ -32,6 +32,7 @@ public final class MemoryPlan {
                         pool,
                         bytesOf(pool, pool.guaranteedMib),
                         bytesOf(pool, pool.maxMib),
+                        pool.yields() ? sharedBytes(pool.area) / 4 : 0,
                         pool.area == Area.HEAP ? heap : direct,
                         nanoTime))
                 .toList();

@@ -33,6 +33,9 @@ public final class MemoryPool {
     private final long maxBytes;
     private final LongSupplier nanoTime;
 
+    /** Shared bytes that this pool leaves free, so that others can grow while it shrinks. */
+    private final long yieldedBytes;
+
     /** The area's shared bytes, less what each of its pools holds beyond its guaranteed size. May be negative. */
     private final AtomicLong sharedFreeBytes;
 
@@ -48,17 +51,24 @@ public final class MemoryPool {
     private volatile long refusedNanos;
     private volatile long loggedNanos;
 
-    MemoryPool(Pool id, long guaranteedBytes, long maxBytes, AtomicLong sharedFreeBytes, LongSupplier nanoTime) {
+    MemoryPool(
+            Pool id,
+            long guaranteedBytes,
+            long maxBytes,
+            long yieldedBytes,
+            AtomicLong sharedFreeBytes,
+            LongSupplier nanoTime) {
         this.id = id;
         this.guaranteedBytes = guaranteedBytes;
         this.maxBytes = maxBytes;
+        this.yieldedBytes = yieldedBytes;
         this.sharedFreeBytes = sharedFreeBytes;
         this.nanoTime = nanoTime;
     }
 
     /** Returns a pool of a fixed size, outside any plan. */
     public static MemoryPool standalone(Pool id, long limitBytes, LongSupplier nanoTime) {
-        return new MemoryPool(id, limitBytes, limitBytes, new AtomicLong(), nanoTime);
+        return new MemoryPool(id, limitBytes, limitBytes, 0, new AtomicLong(), nanoTime);
     }
 
     public Pool id() {
@@ -96,7 +106,7 @@ public final class MemoryPool {
         if (configured != UNSET) {
             return configured;
         }
-        long available = sharedFreeBytes.get() + borrowed(usedBytes.get());
+        long available = sharedFreeBytes.get() + borrowed(usedBytes.get()) - yieldedBytes;
         return Math.min(maxBytes, guaranteedBytes + Math.max(0, available));
     }
 

@@ -56,6 +56,11 @@ public enum Pool {
         this.remedy = remedy;
     }
 
+    /** Whether the pool can do with less at little cost, and so gives way to those that would have to refuse clients. */
+    boolean yields() {
+        return this == PRODUCERS || this == CLEANER;
+    }
+
     /** The name in metrics and logs, such as {@code fetch_sessions}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);

@@ -4,11 +4,13 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeMemoryRequest;
 import io.flotilla.wire.message.DescribeMemoryResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** DescribeMemory (32095), for the health check: the memory pools of this broker that need attention. */
 public final class DescribeMemoryHandler implements Handler<DescribeMemoryRequest, DescribeMemoryResponse> {
@@ -46,7 +48,10 @@ public final class DescribeMemoryHandler implements Handler<DescribeMemoryReques
 
     @Override
     public CompletableFuture<DescribeMemoryResponse> handle(RequestContext context, DescribeMemoryRequest request) {
-        return CompletableFuture.completedFuture(
-                DescribeMemoryResponse.builder().problems(health.problems()).build());
+        Predicate<String> mayDescribeId =
+                id -> context.permissions().has(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
+        return CompletableFuture.completedFuture(DescribeMemoryResponse.builder()
+                .problems(health.problems(mayDescribeId))
+                .build());
     }
 }

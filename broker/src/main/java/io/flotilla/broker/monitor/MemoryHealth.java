@@ -1,8 +1,10 @@
 package io.flotilla.broker.monitor;
 
+import io.flotilla.broker.coordinator.Holder;
 import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,9 +43,9 @@ public final class MemoryHealth {
         this.states = states;
     }
 
-    /** Returns at most one problem for each pool. */
-    List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>(stateProblems());
+    /** Returns at most one problem for each pool. It names only the transactional ids that the reader may describe. */
+    List<Problem> problems(Predicate<String> mayDescribeId) {
+        List<Problem> problems = new ArrayList<>(stateProblems(mayDescribeId));
         for (MemoryPool pool : plan.pools()) {
             if (pool.isRefusing()
                     && states.stream().noneMatch(state -> state.memory().pool().equals(pool))) {
@@ -57,7 +60,7 @@ public final class MemoryHealth {
     /** Logs new problems of stored state, also before any client is refused. The other pools log when they refuse. Call it on one loop. */
     public void logChanges() {
         Map<String, Boolean> current = new HashMap<>();
-        for (Problem problem : stateProblems()) {
+        for (Problem problem : stateProblems(id -> true)) {
             current.put(problem.pool(), problem.refusing());
             if (!Boolean.valueOf(problem.refusing()).equals(logged.get(problem.pool()))) {
                 LOG.warn("{}. {}", problem.message(), problem.remedy());
@@ -71,11 +74,13 @@ public final class MemoryHealth {
         return states.stream().mapToLong(this::shortfallBytes).max().orElse(0);
     }
 
-    private List<Problem> stateProblems() {
-        return states.stream().flatMap(state -> problem(state).stream()).toList();
+    private List<Problem> stateProblems(Predicate<String> mayDescribeId) {
+        return states.stream()
+                .flatMap(state -> problem(state, mayDescribeId).stream())
+                .toList();
     }
 
-    private Optional<Problem> problem(State state) {
+    private Optional<Problem> problem(State state, Predicate<String> mayDescribeId) {
         StateMemory memory = state.memory();
         boolean full = memory.isFull();
         long shortfall = shortfallBytes(state);
@@ -89,8 +94,10 @@ public final class MemoryHealth {
         } else {
             return Optional.empty();
         }
+        // The right to describe the cluster lists all groups, but no transactional id.
+        Predicate<String> visible = memory.pool().id() == Pool.GROUPS ? id -> true : mayDescribeId;
         String largest = memory.largest(NAMED_HOLDERS).stream()
-                .map(usage -> usage.holder() + " (" + size(usage.bytes()) + ")")
+                .map(usage -> shown(usage.holder(), visible) + " (" + size(usage.bytes()) + ")")
                 .collect(Collectors.joining(", "));
         String message = "Broker %s %s %s: it holds %s, and its limit is %s%s"
                 .formatted(
@@ -101,6 +108,10 @@ public final class MemoryHealth {
                         size(memory.limitBytes()),
                         largest.isEmpty() ? "" : ". Largest: " + largest);
         return Optional.of(new Problem(memory.pool().name(), full, true, message, state.remedy()));
+    }
+
+    private static Holder shown(Holder holder, Predicate<String> visible) {
+        return visible.test(holder.pattern()) ? holder : new Holder(holder.principal(), "*");
     }
 
     /** All kinds grow in the same takeover, so what the others would borrow lowers this one's limit. */

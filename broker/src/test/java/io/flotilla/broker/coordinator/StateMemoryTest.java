@@ -2,9 +2,11 @@ package io.flotilla.broker.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.memory.FullPools;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.security.Principal;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,33 @@ class StateMemoryTest {
         assertThat(flood(ALICE, run -> "report-" + (run + 1), false)).isPositive();
         assertThat(grow(BOB, "billing", 1 << 20, false)).isTrue();
         assertThat(memory.usedBytes()).isLessThan(memory.pool().limitBytes());
+    }
+
+    @Test
+    void aGroupRejoinsAfterOthersUsedUpTheReserve() {
+        grow(ALICE, "billing", 100 * STEP, true);
+        account.add("billing", -99 * STEP);
+        flood(ALICE, run -> "report-" + run, true);
+        flood(ALICE, run -> "report-" + run, false);
+
+        assertThat(flood(ALICE, run -> "billing", false)).isEqualTo(99);
+
+        CompletableFuture<String> rebalance = new CompletableFuture<>();
+        assertThat(memory.holdRequest(3 << 20, () -> rebalance)).isNotDone();
+        assertThat(memory.holdRequest(3 << 20, () -> rebalance)).isCompletedExceptionally();
+        rebalance.complete("stable");
+        assertThat(memory.holdRequest(3 << 20, () -> rebalance)).isCompletedWithValue("stable");
+    }
+
+    @Test
+    void idleProducersAndTheCleanerGiveWayToStoredState() {
+        plan.pool(Pool.REPLICAS).add(64 << 20);
+        FullPools.exhaust(plan.pool(Pool.CLEANER));
+        long producers = FullPools.exhaust(plan.pool(Pool.PRODUCERS));
+
+        assertThat(grow(ALICE, "billing", 90 << 20, true)).isTrue();
+        assertThat(memory.isFull()).isFalse();
+        assertThat(plan.pool(Pool.PRODUCERS).limitBytes()).isLessThan(producers);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.client.mirror.MirrorAnswers;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Findings and stop checks for a cluster of four brokers, of which 1, 2 and 3 vote on the metadata. */
 class HealthTest {
+    private final List<Problem> memory = new ArrayList<>();
     private final List<Disk> disks = new ArrayList<>();
     private final List<Replica> reports = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
@@ -105,6 +107,14 @@ class HealthTest {
     void aSlowDiskHidesNoOtherFinding() {
         disks.add(new Disk("/slow", false, true, 100, 9));
         assertThat(kinds()).containsExactly(Kind.DISK_FILLING, Kind.DISK_SLOW);
+    }
+
+    @Test
+    void onlyFullStoredStateIsCriticalAmongMemoryProblems() {
+        memory.add(new Problem("groups", true, true, "", ""));
+        memory.add(new Problem("fetches", true, false, "", ""));
+        memory.add(new Problem("transactional_ids", false, true, "", ""));
+        assertThat(kinds()).containsExactly(Kind.COORDINATOR_FULL, Kind.MEMORY_FULL, Kind.COORDINATOR_FILLING);
     }
 
     @Test
@@ -224,7 +234,7 @@ class HealthTest {
                         storeProblems.get(id)))
                 .toList();
         return new ClusterState(
-                "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), List.of(), mirrors, unread);
+                "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), memory, mirrors, unread);
     }
 
     private static Replica.Builder open() {

@@ -1,0 +1,58 @@
+package io.flotilla.broker.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.LoggedLines;
+import io.flotilla.broker.coordinator.HeapAccount;
+import io.flotilla.broker.coordinator.StateMemory;
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.TestLiveness;
+import io.flotilla.broker.metadata.TestMetadata;
+import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.broker.metadata.leaders.Leaders;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MemoryHealthTest {
+    private static final long HEAP = 512 << 20;
+
+    private final MemoryPlan plan = new MemoryPlan(HEAP, HEAP, () -> 0);
+    private final StateMemory ids = new StateMemory(plan.pool(Pool.TRANSACTIONAL_IDS), HEAP);
+    private final ClusterView view = new ClusterView(
+            new BrokerInfo(1, "self", 9092, null), new TestMetadata(), new Leaders(), new TestLiveness(1, 1));
+    private final MemoryHealth health =
+            new MemoryHealth(1, view, plan, List.of(new MemoryHealth.State("ids", "state", ids, "Add heap.")));
+
+    @Test
+    void namesOnlyTheTransactionalIdsThatTheReaderMayDescribe() {
+        new HeapAccount(ids).add("secret", HEAP);
+        new HeapAccount(ids).add("sink-1", HEAP);
+
+        assertThat(health.problems(id -> id.startsWith("sink-")).get(0).message())
+                .contains("sink-*")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void logsOnceThatLoadedStateFillsItsPool() {
+        new HeapAccount(ids).add("sink-1", HEAP);
+        try (LoggedLines log = new LoggedLines(MemoryHealth.class)) {
+            health.logChanges();
+            health.logChanges();
+
+            assertThat(log.lines()).singleElement().asString().contains("refuses new ids", "sink-*", "Add heap.");
+        }
+    }
+
+    @Test
+    void reportsAnotherPoolThatRefuses() {
+        assertThat(health.problems(id -> true)).isEmpty();
+        plan.pool(Pool.FETCHES).refuse();
+
+        assertThat(health.problems(id -> true))
+                .singleElement()
+                .matches(problem -> problem.pool().equals("fetches") && problem.refusing() && !problem.stored());
+    }
+}
