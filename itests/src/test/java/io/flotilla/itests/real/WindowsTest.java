@@ -8,7 +8,6 @@ import io.flotilla.testkit.FlotillaCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -48,8 +47,7 @@ final class WindowsTest {
             flotilla("profile", "create", "dev", "--bootstrap", broker.address())
                     .run()
                     .orFail();
-            flotilla("produce", "orders", "--profile", "dev")
-                    .reading(List.of("hello\r"))
+            wine("cmd", "/c", "echo hello| bin\\flotilla.cmd produce orders --profile dev")
                     .run()
                     .orFail();
             assertThat(Clients.values(clients.consumeAll("orders"))).endsWith("hello");
@@ -118,11 +116,11 @@ final class WindowsTest {
         return wine("cmd", "/c", "bin\\flotilla.cmd").and(arguments);
     }
 
-    /** Gives the program pipes for its streams, and merges its two outputs. */
+    /** Merges the program's two outputs into one pipe. */
     private static Command wine(String... words) {
         return Command.of("env", PREFIX, "WINEDEBUG=-all", "WINEDLLOVERRIDES=mscoree=;mshtml=")
                 .and("JAVA_HOME=" + onDriveZ(JAVA_HOME), "XDG_CONFIG_HOME=" + onDriveZ(HOME))
-                .and("bash", "-o", "pipefail", "-c", "wine \"$@\" < <(cat) 2>&1 | cat", "bash")
+                .and("bash", "-o", "pipefail", "-c", "wine \"$@\" </dev/null 2>&1 | cat", "bash")
                 .and(words)
                 .in(HOME)
                 .within(EmulatedBroker.LIMIT);
