@@ -9,19 +9,19 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
+import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.ECGenParameterSpec;
-import java.security.spec.ECParameterSpec;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
-import java.util.List;
+import java.util.Arrays;
 import java.util.Map;
 
 /** Which kinds of key each TLS engine can use. The message of every {@link IOException} continues "the file ...". */
 final class KeyKinds {
     private static final String PSS = "RSASSA-PSS";
-    private static final String P_256 = "1.2.840.10045.3.1.7";
-    private static final String P_384 = "1.3.132.0.34";
-    private static final String P_521 = "1.3.132.0.35";
+    private static final String P_256 = "secp256r1";
+    private static final String P_384 = "secp384r1";
+    private static final String P_521 = "secp521r1";
     private static final int MAX_BORINGSSL_RSA_BITS = 8192;
 
     /** A signature algorithm for each algorithm of keys. */
@@ -41,7 +41,7 @@ final class KeyKinds {
         PublicKey key = certificate.getPublicKey();
         boolean usualKey = key instanceof RSAPublicKey rsa
                 ? key.getAlgorithm().equals("RSA") && rsa.getModulus().bitLength() <= MAX_BORINGSSL_RSA_BITS
-                : key instanceof ECPublicKey ec && List.of(P_256, P_384).contains(curve(ec));
+                : key instanceof ECPublicKey ec && isOnCurve(ec, P_256, P_384);
         return usualKey && certificate.getSigAlgName().matches("SHA\\d+with(RSA|ECDSA)|" + PSS);
     }
 
@@ -52,7 +52,7 @@ final class KeyKinds {
             throw new IOException("has a certificate for a key of type " + key.getAlgorithm()
                     + "; must be RSA, RSA-PSS, EC, Ed25519, Ed448 or DSA");
         }
-        if (key instanceof ECPublicKey ec && !List.of(P_256, P_384, P_521).contains(curve(ec))) {
+        if (key instanceof ECPublicKey ec && !isOnCurve(ec, P_256, P_384, P_521)) {
             throw new IOException(
                     "has a certificate for a key on the curve " + ec.getParams() + "; must be P-256, P-384 or P-521");
         }
@@ -85,15 +85,23 @@ final class KeyKinds {
         }
     }
 
-    /** Returns the curve's object identifier; empty if the JDK knows none. */
-    private static String curve(ECPublicKey key) {
+    /** Compares encodings, because JDKs differ in what they call a key's curve. */
+    private static boolean isOnCurve(ECPublicKey key, String... curves) {
         try {
-            ECParameterSpec curve = key.getParams();
-            AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
-            parameters.init(curve);
-            return parameters.getParameterSpec(ECGenParameterSpec.class).getName();
-        } catch (GeneralSecurityException unnamed) {
-            return "";
+            for (String curve : curves) {
+                if (Arrays.equals(encode(key.getParams()), encode(new ECGenParameterSpec(curve)))) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (GeneralSecurityException | IOException unknownCurve) {
+            return false;
         }
+    }
+
+    private static byte[] encode(AlgorithmParameterSpec curve) throws GeneralSecurityException, IOException {
+        AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
+        parameters.init(curve);
+        return parameters.getEncoded();
     }
 }
