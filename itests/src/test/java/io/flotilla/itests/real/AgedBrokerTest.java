@@ -146,7 +146,8 @@ final class AgedBrokerTest {
     private static void assertServes(Clients clients, AgedLogs logs, String name) {
         TopicPartition full = new TopicPartition(TOPIC, 0);
         try (KafkaProducer<String, String> producer = clients.producer(Map.of("transactional.id", name));
-                KafkaConsumer<String, String> consumer = clients.consumer(Map.of("group.id", name))) {
+                KafkaConsumer<String, String> consumer =
+                        clients.consumer(Map.of("group.id", name, "max.poll.records", 1))) {
             producer.initTransactions();
             producer.beginTransaction();
             assertThat(producer.send(new ProducerRecord<>(TOPIC, 0, "k", name))).succeedsWithin(Await.SOON);
