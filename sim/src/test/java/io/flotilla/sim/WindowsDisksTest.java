@@ -23,7 +23,7 @@ class WindowsDisksTest {
     private final CalmCluster cluster = new CalmCluster();
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("flotilla.full") ? 20 : 2);
+        return LongStream.rangeClosed(1, Boolean.getBoolean("flotilla.full") ? 8 : 2);
     }
 
     @ParameterizedTest

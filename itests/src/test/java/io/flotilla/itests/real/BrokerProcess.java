@@ -20,6 +20,11 @@ import java.util.stream.Collectors;
  * {@code flotilla.log}, to which every start appends.
  */
 final class BrokerProcess {
+    /** As {@code bin/flotilla} sets them. The JVM that writes a class archive needs the same as those that use it. */
+    static final String[] NATIVE_ACCESS = Runtime.version().feature() < 24
+            ? new String[0]
+            : new String[] {"--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"};
+
     /** Measurements turn it off, as it takes more time than what is measured. */
     private static final String LEAK_DETECTION = System.getProperty("flotilla.leaks", "paranoid");
 
@@ -113,6 +118,7 @@ final class BrokerProcess {
         if (PRETOUCHED_MB > 0) {
             words.addAll(List.of("-Xms" + PRETOUCHED_MB + "m", "-XX:+AlwaysPreTouch"));
         }
+        words.addAll(List.of(NATIVE_ACCESS));
         words.addAll(jvmOptions);
         words.addAll(release.equals(Release.PRESENT) ? ClassArchive.OPTIONS : List.of("-cp", release.classPath()));
         words.addAll(List.of(

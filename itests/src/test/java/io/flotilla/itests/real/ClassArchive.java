@@ -24,7 +24,9 @@ final class ClassArchive {
         String jars = entries(classPath, true);
         Path archive = TestDirectory.empty("class-archive").resolve("classes");
         boolean written = Command.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString())
+                .and(BrokerProcess.NATIVE_ACCESS)
+                .and(
                         "-XX:ArchiveClassesAtExit=" + archive,
                         "-Xmx512m",
                         "-XX:+UseSerialGC",
