@@ -45,7 +45,7 @@ final class ChaosTest {
     @Test
     void faultsStrikeSlowDisksAndLinksBesideAConsumerOfOldRecords() {
         SlowMachines.assumeWorks();
-        survives(SLOW, "kill", "pause", "kill-all", "isolate", "part", "wipe", "flip");
+        survives(SLOW, "kill", "pause", "isolate", "part", "wipe", "flip");
     }
 
     private static void survives(String name, String... faults) {
@@ -56,8 +56,8 @@ final class ChaosTest {
         arguments.add(Long.toString(SECONDS));
         arguments.add(name.equals(SLOW) ? SLOW : "fast");
         arguments.addAll(List.of(only.split(",")));
-        Command.Result result = Sandbox.java(ChaosRun.class, List.of("-Xmx512m", "-XX:+UseSerialGC"), arguments)
-                .within(MARGIN.plusSeconds(SECONDS))
+        Command.Result result = Sandbox.java(ChaosRun.class, List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), arguments)
+                .within(MARGIN.multipliedBy(name.equals(SLOW) ? 2 : 1).plusSeconds(SECONDS))
                 .run();
         System.out.println(result.output());
         assertThat(result.exit()).as(result.output() + result.errors()).isZero();

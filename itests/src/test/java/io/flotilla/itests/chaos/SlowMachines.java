@@ -27,6 +27,9 @@ public final class SlowMachines implements AutoCloseable {
     private static final String SOURCES = "src/test/resources/slow/";
     private static final int CONTROL_BYTES = 4096;
 
+    /** Overrides the command line. With leak detection, the processors would be the bottleneck instead of the disks. */
+    private static final String NO_LEAK_DETECTION = "_JAVA_OPTIONS=-Dio.netty.leakDetection.level=disabled";
+
     // Positions in the two programs' `struct control`.
     private static final int LATENCY_MICROS = 0;
     private static final int BYTES_PER_SECOND = 1;
@@ -60,7 +63,7 @@ public final class SlowMachines implements AutoCloseable {
             Path link = directory.resolve("link-" + id);
             Path data = ProcessCluster.data(directory, id);
             List<String> prefix =
-                    at(site, "env", "LD_PRELOAD=" + library, "SLOWDISK_DIR=" + data, "SLOWDISK_CONTROL=" + disk);
+                    at(site, "env", NO_LEAK_DETECTION, "LD_PRELOAD=" + library, "SLOWDISK_DIR=" + data, "SLOWDISK_CONTROL=" + disk);
             machines.add(new Machine(
                     new Site(site.host(), site.port(), site.metricsPort(), prefix),
                     control(disk),

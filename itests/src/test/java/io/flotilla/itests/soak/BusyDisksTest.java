@@ -47,7 +47,7 @@ final class BusyDisksTest {
                 ProcessCluster cluster = ProcessCluster.start(machines.sites(), directory, properties(machines))) {
             Cli cli = new Cli(cluster.bootstrap(), "", List.of());
             cli.out("topic create bulk -p %d -c segment.bytes=4MiB -c retention.bytes=8MiB".formatted(PARTITIONS));
-            var clusterTest = new ClusterTestLoad(cluster.bootstrap(), directory, List.of());
+            var clusterTest = new ClusterTestLoad(cluster.bootstrap(), directory, List.of("--rate=20"));
             try (BulkProducer bulk = new BulkProducer(cluster.bootstrap())) {
                 long start = System.nanoTime();
                 Await.until("the topic fills", () -> machines.bytesWritten() > 5 * BROKERS * DISK_BYTES_PER_SECOND);
@@ -89,13 +89,14 @@ final class BusyDisksTest {
     private static Map<String, String> properties(SlowMachines machines) {
         Map<String, String> properties = new HashMap<>(machines.listeners());
         properties.put("num.network.threads", "8");
-        properties.put("log.retention.check.interval.ms", "5000");
+        properties.put("log.retention.check.interval.ms", "2000");
+        properties.put("transaction.state.log.num.partitions", "5");
         return properties;
     }
 
     /** Keeps its rate whatever happens, so the three disks that remain in the end are at 93 %. */
     private static final class BulkProducer implements AutoCloseable {
-        private static final int PERIOD_MS = 20;
+        private static final int PERIOD_MS = 50;
 
         private final byte[] value =
                 new byte[(int) (BUSY_SHARE * DISK_BYTES_PER_SECOND * BROKERS / REPLICAS * PERIOD_MS / 1000)];
