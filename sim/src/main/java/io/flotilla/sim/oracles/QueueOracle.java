@@ -31,6 +31,7 @@ public final class QueueOracle {
     /** Replicas that may still hold what they took as leaders, which counts as requests. */
     private final Set<Replica> leaders = new HashSet<>();
 
+    /** The logs whose queues have stayed small since they were last empty. The backlog of a disk fault may take longer. */
     private Map<Replica, Wait> waits = Map.of();
 
     public QueueOracle(SimWorld world, SimBroker broker, long followerBytes) {
@@ -78,11 +79,11 @@ public final class QueueOracle {
         Map<Replica, Wait> next = new HashMap<>();
         for (Replica replica : broker.broker().replicas().all()) {
             long queued = replica.log().unflushedBytes();
-            if (!replica.isServing() || queued == 0 || queued > SMALL_QUEUE_BYTES) {
+            Wait wait = waits.get(replica);
+            if (!replica.isServing() || queued > (wait == null ? 0 : SMALL_QUEUE_BYTES)) {
                 continue;
             }
-            Wait wait = waits.get(replica);
-            if (wait == null || wait.durableIndex() != replica.log().durableIndex()) {
+            if (wait == null || queued == 0 || wait.durableIndex() != replica.log().durableIndex()) {
                 wait = new Wait(replica.log().durableIndex(), world.now());
             } else if (world.now() - wait.since() > MAX_WAIT_MS * SimWorld.MILLIS) {
                 world.fail(
