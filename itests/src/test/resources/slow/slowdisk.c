@@ -2,7 +2,7 @@
  *
  * The file $SLOWDISK_CONTROL holds `struct control`, which SlowMachines changes and reads while the process runs. 0 means no limit.
  * Writes go to the page cache at full speed. A sync sends the file's new bytes to the device, taking turns with other I/O, and then
- * waits for the latency. Reads do the same, unless the file was written or the block read within CACHE_SECONDS.
+ * waits for the latency. Reads do the same, unless the file was written or the block read within cache_s.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -19,8 +19,8 @@
 #include <time.h>
 #include <unistd.h>
 
-struct control { int64_t latency_us, bytes_per_s, bytes_written, bytes_read; };
-enum { FDS = 1 << 20, BLOCK = 64 << 10, CACHE_SLOTS = 1 << 20, CACHE_SECONDS = 2 };
+struct control { int64_t latency_us, bytes_per_s, bytes_written, bytes_read, cache_s; };
+enum { FDS = 1 << 20, BLOCK = 64 << 10, CACHE_SLOTS = 1 << 20 };
 /* A thread that wakes late on a busy machine may make up for this much. */
 static const int64_t SLACK_NS = 10000000;
 
@@ -74,13 +74,14 @@ static ssize_t after_write(int fd, ssize_t n) {
 
 static ssize_t after_read(int fd, int64_t at, ssize_t n) {
     struct stat file;
-    if (n <= 0 || !is_slow(fd) || fstat(fd, &file) || time(0) - file.st_mtime <= CACHE_SECONDS) return n;
+    if (n <= 0 || !is_slow(fd) || !control->cache_s) return n;
+    if (fstat(fd, &file) || time(0) - file.st_mtime <= control->cache_s) return n;
     int64_t missing = 0;
     for (int64_t block = at / BLOCK; block * BLOCK < at + n; block++) {
         int64_t *until = &cached_until[(file.st_ino * 4099 + block) % CACHE_SLOTS];
         if (*until < now()) {
             missing += first_block(file.st_size - block * BLOCK);
-            *until = now() + CACHE_SECONDS * 1000000000LL;
+            *until = now() + control->cache_s * 1000000000LL;
         }
     }
     if (missing > 0) transfer(missing, &control->bytes_read);

@@ -80,6 +80,7 @@ final class ChaosRun {
                 machines.setDisk(id, 12_000_000 / id, Duration.ofMillis(2L * id));
                 machines.setLink(id, 30_000_000 / id, Duration.ofMillis(2L * id * id));
             }
+            machines.limitPageCaches(Duration.ofSeconds(2));
             List<Violation> violations = run(cluster, atLeast, kinds);
             int passes = old.passes();
             say("%d passes over the old records, %d MB of slow reads"

@@ -56,7 +56,8 @@ final class ChaosTest {
         arguments.add(Long.toString(SECONDS));
         arguments.add(name.equals(SLOW) ? SLOW : "fast");
         arguments.addAll(List.of(only.split(",")));
-        Command.Result result = Sandbox.java(ChaosRun.class, List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), arguments)
+        Command.Result result = Sandbox.java(
+                        ChaosRun.class, List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), arguments)
                 .within(MARGIN.multipliedBy(name.equals(SLOW) ? 2 : 1).plusSeconds(SECONDS))
                 .run();
         System.out.println(result.output());

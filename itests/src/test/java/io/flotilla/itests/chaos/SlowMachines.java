@@ -35,6 +35,7 @@ public final class SlowMachines implements AutoCloseable {
     private static final int BYTES_PER_SECOND = 1;
     private static final int BYTES_WRITTEN = 2;
     private static final int BYTES_READ = 3;
+    private static final int CACHE_SECONDS = 4;
 
     private record Machine(Site site, LongBuffer disk, LongBuffer link, Process proxy) {}
 
@@ -62,8 +63,13 @@ public final class SlowMachines implements AutoCloseable {
             Path disk = directory.resolve("disk-" + id);
             Path link = directory.resolve("link-" + id);
             Path data = ProcessCluster.data(directory, id);
-            List<String> prefix =
-                    at(site, "env", NO_LEAK_DETECTION, "LD_PRELOAD=" + library, "SLOWDISK_DIR=" + data, "SLOWDISK_CONTROL=" + disk);
+            List<String> prefix = at(
+                    site,
+                    "env",
+                    NO_LEAK_DETECTION,
+                    "LD_PRELOAD=" + library,
+                    "SLOWDISK_DIR=" + data,
+                    "SLOWDISK_CONTROL=" + disk);
             machines.add(new Machine(
                     new Site(site.host(), site.port(), site.metricsPort(), prefix),
                     control(disk),
@@ -106,9 +112,14 @@ public final class SlowMachines implements AutoCloseable {
         return Map.of("listeners", host + innerPort, "advertised.listeners", host + first.port());
     }
 
-    /** The latency applies to each sync, and to each read of old records. */
+    /** The latency applies to each sync, and to each read that misses the page cache. */
     public void setDisk(int broker, long bytesPerSecond, Duration latency) {
         set(machines.get(broker - 1).disk(), bytesPerSecond, latency);
+    }
+
+    /** Has the page caches keep data only for so long. Until this is called, no read waits for a disk. */
+    void limitPageCaches(Duration age) {
+        machines.forEach(machine -> machine.disk().put(CACHE_SECONDS, age.toSeconds()));
     }
 
     /** Applies to the connections that the broker accepts. */

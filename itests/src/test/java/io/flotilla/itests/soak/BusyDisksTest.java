@@ -60,6 +60,7 @@ final class BusyDisksTest {
                 double busyShare = machines.bytesWritten() / seconds / BROKERS / DISK_BYTES_PER_SECOND;
                 System.out.printf("Restarted in %.0f s, with disks at %.0f %%%n", seconds, 100 * busyShare);
 
+                bulk.loadDisks(BROKERS - 1);
                 Future<Integer> exitCode = cluster.expectExit(BROKERS);
                 cli.out("broker decommission " + BROKERS + " --yes");
                 assertThat(exitCode).succeedsWithin(PATIENCE).isEqualTo(0);
@@ -94,16 +95,15 @@ final class BusyDisksTest {
         return properties;
     }
 
-    /** Keeps its rate whatever happens, so the three disks that remain in the end are at 93 %. */
+    /** Keeps its rate while brokers are down or catch up. */
     private static final class BulkProducer implements AutoCloseable {
         private static final int PERIOD_MS = 50;
 
-        private final byte[] value =
-                new byte[(int) (BUSY_SHARE * DISK_BYTES_PER_SECOND * BROKERS / REPLICAS * PERIOD_MS / 1000)];
         private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         private final List<Future<?>> sends = new CopyOnWriteArrayList<>();
         private final KafkaProducer<byte[], byte[]> producer;
         private final Future<?> sending;
+        private volatile int disks = BROKERS;
 
         BulkProducer(String bootstrap) {
             producer = new KafkaProducer<>(
@@ -111,7 +111,13 @@ final class BusyDisksTest {
             sending = timer.scheduleAtFixedRate(this::send, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
         }
 
+        /** Sets the rate that keeps so many disks at the busy share. */
+        void loadDisks(int count) {
+            disks = count;
+        }
+
         private void send() {
+            byte[] value = new byte[(int) (BUSY_SHARE * DISK_BYTES_PER_SECOND * disks / REPLICAS * PERIOD_MS / 1000)];
             sends.add(producer.send(new ProducerRecord<>("bulk", sends.size() % PARTITIONS, null, value)));
         }
 

@@ -83,7 +83,9 @@ public final class QueueOracle {
             if (!replica.isServing() || queued > (wait == null ? 0 : SMALL_QUEUE_BYTES)) {
                 continue;
             }
-            if (wait == null || queued == 0 || wait.durableIndex() != replica.log().durableIndex()) {
+            if (wait == null
+                    || queued == 0
+                    || wait.durableIndex() != replica.log().durableIndex()) {
                 wait = new Wait(replica.log().durableIndex(), world.now());
             } else if (world.now() - wait.since() > MAX_WAIT_MS * SimWorld.MILLIS) {
                 world.fail(
