@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.flotilla.sim.world.SimProcess;
-import io.flotilla.sim.world.SimWorld;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,10 +21,12 @@ class ClockDriftTest {
         cluster.run(1_000);
         SimProcess process = cluster.broker(1).process();
         long before = process.nanoTime();
+        long start = cluster.world.now();
 
         process.setDrift(drift);
         assertThat(process.nanoTime()).isEqualTo(before);
         cluster.run(1_000);
-        assertThat(process.nanoTime() - before).isCloseTo((long) (SimWorld.SECOND * (1 + drift)), withinPercentage(1));
+        long elapsed = cluster.world.now() - start;
+        assertThat(process.nanoTime() - before).isCloseTo((long) (elapsed * (1 + drift)), withinPercentage(1));
     }
 }
