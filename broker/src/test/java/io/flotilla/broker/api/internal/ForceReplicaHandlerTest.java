@@ -94,16 +94,16 @@ class ForceReplicaHandlerTest {
     }
 
     @Test
-    void aSurvivorWithASlowDiskMayLeadInALaterTermThanAsked() {
+    void aSurvivorWithASlowDiskLeadsWithoutAnotherElection() {
         loseTheOthers();
         cluster.broker(survivor).holdDisk();
         CompletableFuture<ForceReplicaResponse> answer = force(survivor);
         int asked = cluster.replica(survivor).term();
-        cluster.await(() -> cluster.replica(survivor).term() > asked);
+        cluster.loop.advance(3000);
         cluster.broker(survivor).releaseDisk();
         cluster.await(answer::isDone);
         assertThat(answer.join().errorMessage()).isNull();
-        assertThat(answer.join().term()).isGreaterThan(asked);
+        assertThat(answer.join().term()).isEqualTo(asked);
     }
 
     @Test
