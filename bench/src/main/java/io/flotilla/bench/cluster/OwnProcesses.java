@@ -1,6 +1,7 @@
 package io.flotilla.bench.cluster;
 
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.fs.ParallelIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,7 +95,7 @@ public final class OwnProcesses implements AutoCloseable {
             // The end of this program is deleting it too.
             return;
         }
-        ParallelIo.forEach(partitions, task -> new Thread(task).start(), OwnProcesses::delete);
+        ParallelIo.forEach(new JdkFileSystem(), partitions, task -> new Thread(task).start(), OwnProcesses::delete);
         delete(root);
     }
 

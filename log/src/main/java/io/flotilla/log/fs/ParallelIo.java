@@ -40,7 +40,8 @@ public final class ParallelIo<T> {
      *
      * @throws ShortageException only if nothing else went wrong: the caller may retry then
      */
-    public static <T> void forEach(List<T> items, Executor executor, Operation<T> operation) throws IOException {
+    public static <T> void forEach(FileSystem files, List<T> items, Executor executor, Operation<T> operation)
+            throws IOException {
         if (items.isEmpty()) {
             return;
         }
@@ -49,7 +50,7 @@ public final class ParallelIo<T> {
             executor.execute(job::work);
         }
         job.work();
-        job.done.join();
+        files.join(job.done);
         job.rethrow();
     }
 

@@ -116,7 +116,7 @@ public final class RedoReplay {
         // A log that is not here was removed, or has moved: its segments were synced before.
         List<GroupId> groups =
                 pieces.keySet().stream().filter(logs::containsKey).toList();
-        ParallelIo.forEach(groups, syncing, group -> {
+        ParallelIo.forEach(files, groups, syncing, group -> {
             if (!write(logs.get(group), pieces.get(group))) {
                 incomplete.add(group);
             }

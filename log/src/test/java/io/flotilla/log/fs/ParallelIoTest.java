@@ -14,14 +14,14 @@ class ParallelIoTest {
     @Test
     void theCallerDoesEverythingIfNoHelperStarts() throws IOException {
         List<Integer> done = new ArrayList<>();
-        ParallelIo.forEach(List.of(1, 2, 3), helpers::add, done::add);
+        ParallelIo.forEach(new JdkFileSystem(), List.of(1, 2, 3), helpers::add, done::add);
         helpers.forEach(Runnable::run);
         assertThat(done).containsExactly(1, 2, 3);
     }
 
     @Test
     void aShortageDoesNotHideAFailedSync() {
-        assertThatThrownBy(() -> ParallelIo.forEach(List.of(1, 2), helpers::add, item -> {
+        assertThatThrownBy(() -> ParallelIo.forEach(new JdkFileSystem(), List.of(1, 2), helpers::add, item -> {
                     if (item == 2) {
                         throw new NoSpaceException("full", null);
                     }
