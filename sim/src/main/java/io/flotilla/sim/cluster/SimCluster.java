@@ -182,7 +182,7 @@ public final class SimCluster {
 
     /** Adds a check that runs after each event of a broker. */
     public void observe(Consumer<SimBroker> check) {
-        observer = check;
+        observer = observer.andThen(check);
     }
 
     /** Switches off the oracles, for a scenario that gives up committed entries on purpose. */

@@ -40,6 +40,7 @@ public final class BalanceWorkload implements Workload {
 
     @Override
     public void start() {
+        cluster.observe(this::noteImage);
         cluster.all()
                 .forEach(broker -> broker.onDecommission(() -> isDecommissioned(broker.id()), () -> rejoin(broker)));
     }
@@ -50,11 +51,14 @@ public final class BalanceWorkload implements Workload {
         client.world().after(random.nextLong(1_000) * SimWorld.MILLIS, broker::start);
     }
 
-    private boolean isDecommissioned(int broker) {
-        for (SimBroker running : cluster.running()) {
-            MetadataImage image = running.broker().image();
-            newest = image.offset() > newest.offset() ? image : newest;
+    /** Runs after every event, because all who know of a decommission may be down by the time that the broker has stopped. */
+    private void noteImage(SimBroker broker) {
+        if (broker.isRunning() && broker.broker().image().offset() > newest.offset()) {
+            newest = broker.broker().image();
         }
+    }
+
+    private boolean isDecommissioned(int broker) {
         return newest.balance().isLeaving(broker) && !newest.brokers().containsKey(broker);
     }
 
