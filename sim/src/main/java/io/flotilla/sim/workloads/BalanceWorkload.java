@@ -1,6 +1,7 @@
 package io.flotilla.sim.workloads;
 
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
@@ -120,10 +121,20 @@ public final class BalanceWorkload implements Workload {
 
     private void plan() {
         client.call(anyBroker(), new RebalanceRequest(true, false, 10), RebalanceResponse.class, TIMEOUT_MS, plan -> {
-            boolean empty =
-                    plan != null && plan.errorCode() == 0 && plan.moves().isEmpty();
-            report(empty ? null : "the balancer still has moves: " + plan);
+            boolean done = plan != null
+                    && plan.errorCode() == 0
+                    && plan.replicaMoves() == 0
+                    && plan.moves().stream()
+                            .allMatch(move -> hasSlowDisk(move.target().get(0)));
+            report(done ? null : "the balancer still has moves: " + plan);
         });
+    }
+
+    /** Such a broker gets no leadership back, and after a relapse it counts as slow for a minute or more. */
+    private boolean hasSlowDisk(int id) {
+        SimBroker broker = cluster.broker(id);
+        return broker.isRunning()
+                && broker.broker().replicas().directories().working().anyMatch(LogDirectory::isSlow);
     }
 
     private void report(@Nullable String problem) {
