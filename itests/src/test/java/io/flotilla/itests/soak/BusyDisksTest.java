@@ -63,7 +63,8 @@ final class BusyDisksTest {
                 bulk.loadDisks(BROKERS - 1);
                 Future<Integer> exitCode = cluster.expectExit(BROKERS);
                 cli.out("broker decommission " + BROKERS + " --yes");
-                assertThat(exitCode).succeedsWithin(PATIENCE).isEqualTo(0);
+                // Only a broker that a signal stops exits with 0.
+                assertThat(exitCode).succeedsWithin(PATIENCE).isEqualTo(1);
                 bulk.assertAllAcknowledged();
                 // A broker that was down skips what retention has deleted meanwhile.
                 assertThat(busyShare).isGreaterThan(0.8 * BUSY_SHARE);
