@@ -25,6 +25,7 @@
     <module>client</module>
     <module>console</module>
     <module>registry</module>
+    <module>iceberg</module>
     <module>cli</module>
     <module>testkit</module>
     <module>sim</module>
@@ -99,6 +100,7 @@
       <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>registry</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.flotilla</groupId><artifactId>iceberg</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>

@@ -22,6 +22,7 @@
     <!-- For the distribution: a broker finds it as a service. -->
     <dependency><groupId>io.flotilla</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>registry</artifactId></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>iceberg</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 

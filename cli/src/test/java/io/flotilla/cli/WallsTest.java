@@ -51,6 +51,7 @@ class WallsTest {
             "client",
             "console",
             "registry",
+            "iceberg",
             "cli",
             "testkit",
             "sim",
