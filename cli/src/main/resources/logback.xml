@@ -8,6 +8,9 @@
   <logger name="io.netty" level="WARN"/>
   <!-- Avro logs a stack trace for each odd logical type in a user's schema. -->
   <logger name="org.apache.avro" level="ERROR"/>
+  <!-- These would print the Iceberg catalog's credentials, so they have no appender at any level. -->
+  <logger name="org.apache.hc.client5.http.wire" level="OFF" additivity="false"/>
+  <logger name="org.apache.hc.client5.http.headers" level="OFF" additivity="false"/>
   <root level="${flotilla.log.level:-INFO}">
     <appender-ref ref="console"/>
   </root>

@@ -58,6 +58,7 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.statelog.StateLogComponent;
+import io.flotilla.broker.table.Tables;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -115,7 +116,7 @@ public final class Broker {
         this.components = new Components(components(controller, authentication, optional), loop);
         this.watch = PeriodicTask.every(loop, WATCH_MS, this::watch);
         this.addresses = new PeerAddresses(config, parts.peers(), parts.metadata(), parts.incarnation());
-        this.registration = new Registration(config, parts, addresses, components.servesSchemas(), this::refused);
+        this.registration = new Registration(config, parts, addresses, components, this::refused);
         this.readiness = new Readiness(config, parts, components, environment.clock());
         this.closeEnvironment = closeEnvironment;
         parts.install(components);
@@ -161,8 +162,9 @@ public final class Broker {
         all.add(new MirrorVerifyComponent(parts));
         all.add(new StateLogComponent());
         all.add(new TelemetryComponent(parts));
+        Tables tables = new Tables(config, environment, parts.metadata(), parts.replicas());
         all.add(new MetricsComponent(parts, groups, shareState.offsets(), share.partitions(), mirrors.series()));
-        all.addAll(optional.create(parts, authentication.authenticators()));
+        all.addAll(optional.create(parts, authentication.authenticators(), tables));
         all.add(listener);
         return all;
     }

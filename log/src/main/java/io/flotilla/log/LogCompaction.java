@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The part of compaction that is the log's: what there is to compact, and the swapping in of compacted segments. The files are
@@ -53,6 +54,7 @@ public final class LogCompaction {
 
     private CompletableFuture<Boolean> swapping;
     private long swaps;
+    private LongSupplier heldFrom = () -> Long.MAX_VALUE;
     /** The swap has come to the files, or is about to. */
     private volatile boolean underWay;
 
@@ -64,6 +66,11 @@ public final class LogCompaction {
         this.writer = writer;
         this.snapshots = snapshots;
         this.remover = remover;
+    }
+
+    /** Leaves the records from an offset on as they are, for a reader that has not seen them yet. */
+    public void holdFrom(LongSupplier offset) {
+        heldFrom = offset;
     }
 
     /** Whether there can be anything to compact: the active segment never is. */
@@ -116,15 +123,20 @@ public final class LogCompaction {
         return clean;
     }
 
-    /** How many segments, from the first on, may be compacted: closed, committed, stable, durable, and old enough. */
+    /** How many segments, from the first on, may be compacted: closed, committed, stable, durable, not held, and old enough. */
     private int compactable(long nowMs, long minLagMs) {
         LogState state = log.state();
+        long held = heldFrom.getAsLong();
+        if (held < state.compaction().cleanedTo()) {
+            // A compaction covers all clean segments, or it would lose track of their tombstones.
+            return 0;
+        }
         long settled = Math.min(state.committedIndex(), log.disk().syncedIndex());
         int clean = cleanSegments();
         int end = 0;
         while (end + 1 < state.segments().size()
                 && lastIndexOf(end) <= settled
-                && state.endOffsetOf(end) <= state.transactions().firstUnstableOffset()
+                && state.endOffsetOf(end) <= Math.min(held, state.transactions().firstUnstableOffset())
                 && (end < clean || isOldEnough(state.segments().get(end), nowMs, minLagMs))) {
             end++;
         }

@@ -32,6 +32,7 @@ import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.validation.RecentState;
 import io.flotilla.registry.validation.SchemaChecker;
+import io.flotilla.registry.validation.StoredSchemas;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
@@ -43,6 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,7 @@ final class RegistryComponent implements Component {
     private final Capacity capacity;
     private final Backend backend;
     private final SchemaChecker checker;
+    private final StoredSchemas stored;
     private final RequestCounts counts;
     private final PeriodicTask following;
     private volatile @Nullable HttpServer server;
@@ -92,8 +95,9 @@ final class RegistryComponent implements Component {
                 new ParsedSchemas(limits, () -> core.image().features().formatVersion());
         RecentState recent = new RecentState(follower::refresh, core.clock());
         int validators = config.get(RegistryProperties.VALIDATION_THREADS);
-        this.checker = new SchemaChecker(
-                recent, parsed, core.clock(), core.scheduler().pool("registry-validation", validators), validators);
+        Executor validation = core.scheduler().pool("registry-validation", validators);
+        this.checker = new SchemaChecker(recent, parsed, core.clock(), validation, validators);
+        this.stored = new StoredSchemas(recent, parsed, core.clock(), validation);
         this.writer = new Writer(topic, follower, thread);
         this.capacity = new Capacity(
                 config.get(RegistryProperties.MAX_SCHEMAS), config.get(RegistryProperties.MAX_TOTAL_BYTES));
@@ -148,6 +152,11 @@ final class RegistryComponent implements Component {
     @Override
     public boolean servesSchemas() {
         return true;
+    }
+
+    @Override
+    public List<Object> services() {
+        return List.of(stored);
     }
 
     @Override

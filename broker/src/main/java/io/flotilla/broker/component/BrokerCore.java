@@ -12,11 +12,13 @@ import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.broker.security.authn.Authenticator;
+import io.flotilla.broker.table.TableHost;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,6 +44,12 @@ public interface BrokerCore {
 
     /** Completes once {@link #image} has all metadata that was committed before this call; fails if that takes too long. */
     CompletableFuture<Void> refreshImage();
+
+    /** Reads records and takes reports for Iceberg tables. */
+    TableHost tables();
+
+    /** Returns what another module {@linkplain Component#services offers}; empty while that is off. From {@link Component#start} on. */
+    <T> Optional<T> service(Class<T> type);
 
     /** How one of this broker's listeners for clients authenticates them. From {@link Component#start} on. */
     Authenticator authenticator(ListenerSettings listener);

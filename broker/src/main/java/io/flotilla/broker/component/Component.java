@@ -35,6 +35,16 @@ public interface Component {
         return false;
     }
 
+    /** Whether this component writes Iceberg tables. A topic can get one only if every broker does. Called once, before {@link #start}. */
+    default boolean writesTables() {
+        return false;
+    }
+
+    /** What other modules may find through {@link BrokerCore#service}. Any thread. */
+    default List<Object> services() {
+        return List.of();
+    }
+
     /** Checks produced records for topics with schema validation; null if this component does not. Called once, before {@link #start}. */
     default @Nullable RecordChecker recordChecker() {
         return null;

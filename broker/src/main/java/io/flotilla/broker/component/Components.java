@@ -50,6 +50,16 @@ public final class Components implements Component {
         return all.stream().anyMatch(Component::servesSchemas);
     }
 
+    @Override
+    public boolean writesTables() {
+        return all.stream().anyMatch(Component::writesTables);
+    }
+
+    @Override
+    public List<Object> services() {
+        return all.stream().flatMap(component -> component.services().stream()).toList();
+    }
+
     /** The checker of the first component that has one. */
     @Override
     public @Nullable RecordChecker recordChecker() {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.read.KafkaSettings;
@@ -36,9 +37,9 @@ public final class BrokerSettings {
         if (own != null) {
             return own;
         }
-        Property<?> ofLink = MirrorLinkProperties.find(name);
-        if (ofLink != null) {
-            return ofLink;
+        Property<?> ofClient = ofClient(name);
+        if (ofClient != null) {
+            return ofClient;
         }
         KafkaSettings.Row row = KafkaSettings.find(name);
         Matcher prefixed = PREFIXED.matcher(name);
@@ -53,6 +54,12 @@ public final class BrokerSettings {
             }
         }
         return row == null ? null : row.toProperty(name);
+    }
+
+    /** The properties of the broker's own clients, which have no fixed names. */
+    private static @Nullable Property<?> ofClient(String name) {
+        Property<?> ofLink = MirrorLinkProperties.find(name);
+        return ofLink != null ? ofLink : IcebergProperties.find(name);
     }
 
     /** Returns the settings that DescribeConfigs lists, by name. */
@@ -91,7 +98,7 @@ public final class BrokerSettings {
         Matcher prefixed = PREFIXED.matcher(name);
         Property<?> own = BrokerProperties.all().get(prefixed.matches() ? prefixed.group(1) : name);
         if (own == null) {
-            own = MirrorLinkProperties.find(name);
+            own = ofClient(name);
         }
         if (own == null || own.type() == ValueType.PASSWORD) {
             return HIDDEN;

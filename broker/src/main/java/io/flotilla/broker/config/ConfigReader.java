@@ -3,6 +3,7 @@ package io.flotilla.broker.config;
 import static io.flotilla.broker.config.properties.BrokerProperties.BROKER_ID;
 import static io.flotilla.broker.config.properties.BrokerProperties.NODE_ID;
 
+import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.listeners.Listeners;
 import io.flotilla.broker.config.listeners.NameCollisions;
 import io.flotilla.broker.config.properties.BrokerProperties;
@@ -140,6 +141,10 @@ public final class ConfigReader {
         try {
             draft.values.put(entry.name(), property.parse(entry.value()));
             ignored.addIfWithoutEffect(property);
+            if (entry.name().startsWith(IcebergProperties.CATALOG_PREFIX)
+                    && !draft.entries.containsKey(IcebergProperties.CATALOG_URI.name())) {
+                ignored.add(entry.name(), IcebergProperties.CATALOG_URI + " is not set");
+            }
         } catch (IllegalArgumentException e) {
             if (MirrorLinkProperties.isTuning(entry.name())) {
                 draft.entries.remove(entry.name());

@@ -1,5 +1,6 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
@@ -43,6 +44,7 @@ public record TopicConfig(
         Durability durability,
         Tiering tiering,
         SchemaValidation validation,
+        IcebergTopic iceberg,
         double minDirtyRatio,
         long minCompactionLagMs,
         long maxCompactionLagMs,
@@ -78,6 +80,7 @@ public record TopicConfig(
                 Durability.of(topic, layers),
                 Tiering.of(topic, layers),
                 SchemaValidation.of(topic, layers),
+                IcebergTopic.of(topic),
                 TopicProperties.MIN_CLEANABLE_DIRTY_RATIO.value(topic, layers),
                 TopicProperties.MIN_COMPACTION_LAG_MS.value(topic, layers),
                 TopicProperties.MAX_COMPACTION_LAG_MS.value(topic, layers),

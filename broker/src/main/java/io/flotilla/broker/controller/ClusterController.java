@@ -244,11 +244,21 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request) {
-        return new ConfigChanges(state, layers()).replace(request);
+        return alterConfigs(request, Permissions.ALL);
+    }
+
+    /** Also checks the rights that depend on what changes. */
+    public Outcome<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request, Permissions sender) {
+        return new ConfigChanges(state, layers(), sender).replace(request);
     }
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(IncrementalAlterConfigsRequest request) {
-        return new ConfigChanges(state, layers()).change(request);
+        return alterConfigs(request, Permissions.ALL);
+    }
+
+    public Outcome<IncrementalAlterConfigsResponse> alterConfigs(
+            IncrementalAlterConfigsRequest request, Permissions sender) {
+        return new ConfigChanges(state, layers(), sender).change(request);
     }
 
     /** Changes SCRAM credentials; {@code newKey} is secret random bytes, for a cluster that gets its first user. */

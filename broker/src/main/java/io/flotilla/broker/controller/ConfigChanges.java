@@ -8,6 +8,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.broker.controller.rules.ConfigRules;
 import io.flotilla.broker.controller.rules.Duplicates;
+import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.controller.rules.NewSettings;
 import io.flotilla.broker.controller.rules.ProtectionRules;
 import io.flotilla.broker.controller.rules.Refusal;
@@ -22,6 +23,7 @@ import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
@@ -56,11 +58,13 @@ final class ConfigChanges {
 
     private final MetadataState state;
     private final ConfigLayers layers;
+    private final Permissions sender;
     private final ConfigRules rules = new ConfigRules();
     private final SubscriptionRules subscriptions;
     private final List<MachineRecord> records = new ArrayList<>();
 
-    ConfigChanges(MetadataState state, ConfigLayers layers) {
+    ConfigChanges(MetadataState state, ConfigLayers layers, Permissions sender) {
+        this.sender = sender;
         this.state = state;
         this.layers = layers;
         this.subscriptions = new SubscriptionRules(state);
@@ -141,6 +145,8 @@ final class ConfigChanges {
                     ValidationRules validation = new ValidationRules(state, layers);
                     validation.check(after);
                     validation.requireRegistry(before, after);
+                    IcebergRules.authorize(sender, resource.name(), before, after);
+                    IcebergRules.requireSupport(state, resource.name(), before, after);
                 }
                 case ConfigResource.GROUP -> {
                     rules.checkGroup(after, layers);

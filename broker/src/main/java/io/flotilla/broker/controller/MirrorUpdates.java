@@ -18,6 +18,7 @@ import io.flotilla.broker.metadata.security.AclRecords;
 import io.flotilla.broker.mirror.rules.MirroredAcls;
 import io.flotilla.broker.mirror.rules.MirroredSettings;
 import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.message.AlterConfigsRequest;
@@ -143,7 +144,7 @@ public final class MirrorUpdates {
         List<AlterConfigsRequest.Config> wanted = settings.appliedTo(topic.configs()).entrySet().stream()
                 .map(entry -> new AlterConfigsRequest.Config(entry.getKey(), entry.getValue()))
                 .toList();
-        Outcome<AlterConfigsResponse> changed = new ConfigChanges(state, layers)
+        Outcome<AlterConfigsResponse> changed = new ConfigChanges(state, layers, Permissions.ALL)
                 .replace(new AlterConfigsRequest(
                         List.of(new AlterConfigsRequest.Resource(ConfigResource.TOPIC, topic.name(), wanted)), false));
         return new Outcome<>(

@@ -7,6 +7,7 @@ import io.flotilla.broker.config.read.Setting;
 import io.flotilla.broker.controller.rules.ConfigRules;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
+import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.controller.rules.NewSettings;
 import io.flotilla.broker.controller.rules.ProtectionRules;
 import io.flotilla.broker.controller.rules.Refusal;
@@ -59,7 +60,7 @@ final class TopicCreation {
     /** The names this request creates, by their metric forms. */
     private final Map<String, String> created = new HashMap<>();
 
-    /** A restore must not wait for the schema registry: only producers need that. */
+    /** A restore must not wait for the schema registry or an Iceberg catalog: consumers need neither. */
     private boolean restoring;
 
     TopicCreation(
@@ -218,6 +219,7 @@ final class TopicCreation {
         validation.check(configs);
         if (!restoring) {
             validation.requireRegistry(Map.of(), configs);
+            IcebergRules.requireSupport(state, topic.name(), Map.of(), configs);
         }
         return configs;
     }

@@ -340,6 +340,10 @@ public final class BrokerParts {
         return components.recordChecker();
     }
 
+    List<Object> services() {
+        return components.services();
+    }
+
     /** See {@link Component#newSchemaMerge}. */
     public Optional<SchemaMerge> newSchemaMerge() {
         return components.newSchemaMerge();

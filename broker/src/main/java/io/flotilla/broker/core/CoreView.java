@@ -15,6 +15,7 @@ import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.broker.security.authn.Authenticators;
+import io.flotilla.broker.table.TableHost;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
@@ -22,6 +23,7 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -31,8 +33,10 @@ import org.jspecify.annotations.NullMarked;
 public final class CoreView implements BrokerCore {
     private final BrokerParts parts;
     private final Authenticators authenticators;
+    private final TableHost tables;
 
-    public CoreView(BrokerParts parts, Authenticators authenticators) {
+    public CoreView(BrokerParts parts, Authenticators authenticators, TableHost tables) {
+        this.tables = tables;
         this.authenticators = authenticators;
         this.parts = parts;
     }
@@ -70,6 +74,19 @@ public final class CoreView implements BrokerCore {
     @Override
     public CompletableFuture<Void> refreshImage() {
         return parts.assignments().refreshed();
+    }
+
+    @Override
+    public TableHost tables() {
+        return tables;
+    }
+
+    @Override
+    public <T> Optional<T> service(Class<T> type) {
+        return parts.services().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
     }
 
     @Override

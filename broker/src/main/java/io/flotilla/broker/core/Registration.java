@@ -1,5 +1,6 @@
 package io.flotilla.broker.core;
 
+import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.controller.client.BrokerRegistrar;
@@ -30,14 +31,15 @@ public final class Registration {
             BrokerConfig config,
             BrokerParts parts,
             PeerAddresses addresses,
-            boolean servesSchemas,
+            Component components,
             Consumer<String> onRefusal) {
         this.addresses = addresses;
         this.config = config;
         this.parts = parts;
         this.onRefusal = onRefusal;
         FeatureSupport release = FeatureSupport.ofThisRelease(!config.get(BrokerProperties.FEATURE_AUTO_UPGRADE));
-        this.support = servesSchemas ? release.servingSchemas() : release;
+        FeatureSupport served = components.servesSchemas() ? release.servingSchemas() : release;
+        this.support = components.writesTables() ? served.writingTables() : served;
     }
 
     /** Asks until there is an answer; completes with the id of the cluster. */

@@ -5,6 +5,7 @@ import io.flotilla.broker.component.ComponentProvider;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.core.CoreView;
 import io.flotilla.broker.security.authn.Authenticators;
+import io.flotilla.broker.table.TableHost;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -23,7 +24,7 @@ public record OptionalComponents(boolean http, List<ComponentProvider> providers
     }
 
     /** Builds those that are on, in the order of starting. */
-    public List<Component> create(BrokerParts parts, Authenticators authenticators) {
+    public List<Component> create(BrokerParts parts, Authenticators authenticators, TableHost tables) {
         List<Component> components = new ArrayList<>();
         if (http) {
             components.add(new HttpComponent(parts));
@@ -31,7 +32,7 @@ public record OptionalComponents(boolean http, List<ComponentProvider> providers
         for (ComponentProvider provider : providers) {
             Object setting = parts.config().get(provider.enabledBy());
             if (setting != null && !setting.equals(false)) {
-                components.add(provider.create(new CoreView(parts, authenticators)));
+                components.add(provider.create(new CoreView(parts, authenticators, tables)));
             }
         }
         return components;

@@ -22,6 +22,9 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
     /** Listed among the features, but never finalized: it says that the broker serves the schema registry. */
     private static final String SCHEMA_REGISTRY = "schema.registry";
 
+    /** Likewise: the broker has an Iceberg catalog, and the module that writes to it. */
+    private static final String ICEBERG = "iceberg";
+
     public FeatureSupport {
         highestLevels = TreePMap.fromSortedMap(highestLevels);
     }
@@ -60,6 +63,15 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
 
     public boolean servesSchemas() {
         return highestLevels.containsKey(SCHEMA_REGISTRY);
+    }
+
+    /** Returns this support for a broker that writes Iceberg tables. */
+    public FeatureSupport writingTables() {
+        return new FeatureSupport(TreePMap.fromSortedMap(highestLevels).plus(ICEBERG, 1), holdsLevels);
+    }
+
+    public boolean writesTables() {
+        return highestLevels.containsKey(ICEBERG);
     }
 
     /** Returns the highest level of a feature that the broker supports. */

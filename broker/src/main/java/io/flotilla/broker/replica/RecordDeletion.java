@@ -76,6 +76,11 @@ final class RecordDeletion {
     /** When {@link #rollExpired} or {@link #enforceRetention} has something to do next, local retention aside. */
     long nextDueMs(long nowMs) {
         TopicConfig config = replica.config();
+        if (config.iceberg().isOn() && expiredBelow() > replica.logStartOffset()) {
+            // Followers measure the wait for the table too, so that a new leader does not restart it.
+            replica.tableHold().limitRetention(expiredBelow());
+            return nowMs;
+        }
         if (replica.isLeading() && retainedStart() > replica.logStartOffset()) {
             return nowMs;
         }
@@ -117,20 +122,21 @@ final class RecordDeletion {
     }
 
     private long retainedStart() {
-        TopicConfig config = replica.config();
         // Without its objects, the log starts where every replica still has it.
-        long start = config.tiering().discards() ? log.manifest().localStartOffset() : 0;
-        if (!config.delete()) {
-            return start;
-        }
-        return Math.max(
-                start,
-                Retention.logStart(
+        long start = replica.config().tiering().discards() ? log.manifest().localStartOffset() : 0;
+        return Math.max(start, replica.tableHold().limitRetention(expiredBelow()));
+    }
+
+    private long expiredBelow() {
+        TopicConfig config = replica.config();
+        return config.delete()
+                ? Retention.logStart(
                         log.tiering().pieces(),
                         config.retentionMs(),
                         config.retentionBytes(),
                         clock.millis(),
-                        replica.highWatermark()));
+                        replica.highWatermark())
+                : 0;
     }
 
     /** Releases only segments whose upload is committed, however long the object store is away. */

@@ -13,6 +13,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.produce.ForcedSyncs;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.replica.upkeep.Duty;
+import io.flotilla.broker.replica.upkeep.TableHold;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.Damage;
@@ -61,6 +62,7 @@ public final class Replica extends ReplicaView {
     private final GroupEvents events;
     private RaftGroup group;
     private ReplicaStorage storage;
+    private TableHold tableHold;
 
     /** Null unless it rests. Only {@link ReplicaUpkeep} writes it. */
     ReplicaUpkeep.Rest rest;
@@ -104,6 +106,7 @@ public final class Replica extends ReplicaView {
         this.reconciler = new Reconciler(id, name, shard.loop(), assignments, shard.logBursts());
         this.rereplication = new Rereplication(this, log);
         this.events = new GroupEvents(this, shard, rules, backlog, repair, reconciler, rereplication);
+        this.tableHold = new TableHold(name, log, shard.clock(), config.iceberg());
         configure(config);
     }
 
@@ -122,6 +125,7 @@ public final class Replica extends ReplicaView {
         events.addListeners(startListeners);
         long firstIndex = log.firstIndex();
         log.start(shard.loop(), new DiskEvents());
+        log.compaction().holdFrom(() -> tableHold.limitCompaction());
         if (TopicNames.isInternal(log.id().topic()) || log.id().topic().equals(TopicNames.CLUSTER_METADATA)) {
             log.markInternal();
         }
@@ -135,6 +139,7 @@ public final class Replica extends ReplicaView {
     @Override
     public void configure(TopicConfig changed) {
         super.configure(changed);
+        tableHold = tableHold.with(changed.iceberg());
         wake();
         if (group != null) {
             configureDurability();
@@ -279,6 +284,10 @@ public final class Replica extends ReplicaView {
     }
 
     // ---- upkeep
+
+    public TableHold tableHold() {
+        return tableHold;
+    }
 
     /** Lets go of segments that {@code retention.ms} and {@code retention.bytes} no longer ask for, if this replica leads. */
     public void enforceRetention() {

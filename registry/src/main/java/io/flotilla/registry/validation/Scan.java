@@ -157,7 +157,7 @@ final class Scan implements RecordProbe {
         }
     }
 
-    private static String describe(SchemaId id) {
+    static String describe(SchemaId id) {
         return id instanceof SchemaId.Id number
                 ? "schema id " + number.id()
                 : "schema GUID " + ((SchemaId.Guid) id).guid();

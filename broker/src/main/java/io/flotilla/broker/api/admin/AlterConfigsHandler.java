@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
@@ -14,7 +13,10 @@ import java.util.List;
 /** AlterConfigs (KIP-133): replaces everything that is set on a resource. All versions mean the same. */
 public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfigsRequest, AlterConfigsResponse> {
     public AlterConfigsHandler(MetadataLeader leader) {
-        super(ApiKey.ALTER_CONFIGS, leader, ClusterController::alterConfigs);
+        super(
+                ApiKey.ALTER_CONFIGS,
+                leader,
+                (controller, context, request) -> controller.alterConfigs(request, context.permissions()));
     }
 
     @Override

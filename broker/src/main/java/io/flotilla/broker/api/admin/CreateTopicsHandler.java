@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
@@ -48,9 +49,10 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
     public Access<CreateTopicsRequest, CreateTopicsResponse> access() {
         return Access.each(
                 CreateTopicsRequest::topics,
-                (permissions, topic) -> permissions.checkCreateTopic(topic.name())
-                        ? ErrorCode.NONE
-                        : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                (permissions, topic) ->
+                        permissions.checkCreateTopic(topic.name()) && IcebergRules.mayExport(permissions, topic)
+                                ? ErrorCode.NONE
+                                : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                 (request, part) -> new CreateTopicsRequest(part, request.timeoutMs(), request.validateOnly()),
                 (a, b) -> new CreateTopicsResponse(
                         Math.max(a.throttleTimeMs(), b.throttleTimeMs()), Access.concat(a.topics(), b.topics())));

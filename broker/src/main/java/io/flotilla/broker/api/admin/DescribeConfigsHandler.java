@@ -2,6 +2,7 @@ package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -171,7 +172,9 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
                     .keySet()
                     .forEach(name -> properties.computeIfAbsent(name, BrokerSettings::find));
             config.explicit().keySet().stream()
-                    .filter(name -> name.startsWith("listener.name.") || name.startsWith("mirror.link."))
+                    .filter(name -> name.startsWith("listener.name.")
+                            || name.startsWith("mirror.link.")
+                            || name.startsWith(IcebergProperties.CATALOG_PREFIX))
                     .forEach(name -> properties.computeIfAbsent(name, BrokerSettings::find));
             properties.forEach((name, property) -> {
                 if (wanted.test(name)) {

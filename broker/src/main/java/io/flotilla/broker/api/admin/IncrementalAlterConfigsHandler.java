@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
@@ -20,7 +19,10 @@ public final class IncrementalAlterConfigsHandler
     private final BrokerLoggers loggers;
 
     public IncrementalAlterConfigsHandler(MetadataLeader leader, BrokerLoggers loggers) {
-        super(ApiKey.INCREMENTAL_ALTER_CONFIGS, leader, ClusterController::alterConfigs);
+        super(
+                ApiKey.INCREMENTAL_ALTER_CONFIGS,
+                leader,
+                (controller, context, request) -> controller.alterConfigs(request, context.permissions()));
         this.loggers = loggers;
     }
 

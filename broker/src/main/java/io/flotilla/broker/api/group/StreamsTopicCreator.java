@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.controller.client.TopicCreator;
+import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.group.streams.topology.Status;
 import io.flotilla.broker.request.RequestContext;
@@ -50,6 +51,9 @@ public final class StreamsTopicCreator {
                 .toList();
         if (!denied.isEmpty()) {
             return Optional.of("Unauthorized to CREATE on topics " + Status.summary(denied) + ".");
+        }
+        if (!topics.stream().allMatch(topic -> IcebergRules.mayExport(context.permissions(), topic))) {
+            return Optional.of("Unauthorized to READ the topics that set iceberg.mode or iceberg.table.");
         }
         long now = clock.nanoTime();
         Attempt last = attempts.get(groupId);

@@ -1,5 +1,6 @@
 package io.flotilla.broker.config.properties;
 
+import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.listeners.ListenerProperties;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.config.listeners.TlsProperties;
@@ -439,6 +440,7 @@ public final class BrokerProperties {
                             CleanerProperties.MAX_COMPACTION_LAG_MS,
                             CleanerProperties.DELETE_RETENTION_MS)),
             new Section("The object store", RemoteStorageProperties.ALL),
+            new Section("Iceberg topics", IcebergProperties.ALL),
             new Section("Authorization and auditing", AuthorizerProperties.ALL),
             new Section("The broker's own log", LoggingProperties.ALL),
             new Section(

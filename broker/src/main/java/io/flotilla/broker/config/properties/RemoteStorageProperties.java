@@ -1,5 +1,6 @@
 package io.flotilla.broker.config.properties;
 
+import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.log.remote.store.S3Provider.Encryption;
@@ -95,7 +96,9 @@ public final class RemoteStorageProperties {
 
     /** Whether users may put credentials into a property's value by mistake, so that no message may quote it. */
     public static boolean mayHoldCredentials(String name) {
-        return name.equals(URL.name()) || name.equals(ENDPOINT.name());
+        return name.equals(URL.name())
+                || name.equals(ENDPOINT.name())
+                || name.equals(IcebergProperties.CATALOG_URI.name());
     }
 
     private static Encryption encryption(String text) {

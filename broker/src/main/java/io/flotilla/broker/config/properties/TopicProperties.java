@@ -7,6 +7,7 @@ import static io.flotilla.broker.config.read.Property.longInteger;
 import static io.flotilla.broker.config.read.Property.oneOf;
 import static io.flotilla.broker.config.read.Property.someOf;
 
+import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.TopicProperty.Synonym;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
@@ -369,6 +370,12 @@ public final class TopicProperties {
                                     + " reached; 0: they never wait; -1: as local.retention.bytes."),
             as(UploadProperties.COPY_LAG_BYTES));
 
+    // Iceberg
+    public static final TopicProperty<String> ICEBERG_MODE = effective(IcebergTopic.MODE);
+    public static final TopicProperty<String> ICEBERG_TABLE = effective(IcebergTopic.TABLE);
+    public static final TopicProperty<Long> ICEBERG_HOLD_MS = effective(IcebergTopic.HOLD_MS);
+    public static final TopicProperty<Long> ICEBERG_HOLD_BYTES = effective(IcebergTopic.HOLD_BYTES);
+
     /** Internal in Kafka: it can be set, but DescribeConfigs does not list it. */
     private static final TopicProperty<Integer> INTERNAL_SEGMENT_BYTES = accepted(
             integer("internal.segment.bytes").doc("Accepted, without effect: segment.bytes can be as small as 16384."));
@@ -420,7 +427,11 @@ public final class TopicProperties {
             LOCAL_RETENTION_MS,
             LOCAL_RETENTION_BYTES,
             COPY_LAG_MS,
-            COPY_LAG_BYTES);
+            COPY_LAG_BYTES,
+            ICEBERG_MODE,
+            ICEBERG_TABLE,
+            ICEBERG_HOLD_MS,
+            ICEBERG_HOLD_BYTES);
 
     private static final SortedMap<String, TopicProperty<?>> BY_NAME = byName();
 

@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller.rules;
 
+import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.LeaderPreference;
@@ -69,7 +70,7 @@ public final class NewSettings {
         for (String name : values.keySet()) {
             if (SINCE_FORMAT_4.contains(name) || name.endsWith(GroupKeys.ASSIGNOR_OFFLOAD)) {
                 Refusal.unlessFormat(name, 4, features);
-            } else if (SINCE_FORMAT_5.contains(name)) {
+            } else if (SINCE_FORMAT_5.contains(name) || IcebergTopic.NAMES.contains(name)) {
                 Refusal.unlessFormat(name, 5, features);
             }
         }

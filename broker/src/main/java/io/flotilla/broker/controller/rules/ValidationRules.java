@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Which settings for schema validation a topic may have. Methods take settings that {@link ConfigRules} accepted, and throw {@link Refusal}. */
@@ -44,17 +45,19 @@ public final class ValidationRules {
         for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
             Object value = property.value(after, layers);
             if (!value.equals(property.value(before, layers)) && !value.equals(property.value(Map.of(), layers))) {
-                requireRegistry(property.name());
+                requireRegistry(state, property.name());
             }
         }
     }
 
-    private void requireRegistry(String setting) {
-        List<Integer> without = state.brokers.keySet().stream()
-                .filter(id -> !state.featureSupport
-                        .getOrDefault(id, FeatureSupport.NONE)
-                        .servesSchemas())
+    static List<Integer> brokersWithout(MetadataState state, Predicate<FeatureSupport> ability) {
+        return state.brokers.keySet().stream()
+                .filter(id -> !ability.test(state.featureSupport.getOrDefault(id, FeatureSupport.NONE)))
                 .toList();
+    }
+
+    static void requireRegistry(MetadataState state, String setting) {
+        List<Integer> without = brokersWithout(state, FeatureSupport::servesSchemas);
         if (!without.isEmpty()) {
             throw new Refusal(
                     ErrorCode.INVALID_CONFIG,

@@ -2,6 +2,7 @@ package io.flotilla.broker.mirror.rules;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.SchemaValidation;
+import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigSource;
@@ -96,6 +97,7 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
                 && !TIERING.contains(name)
                 && !DURABILITY.contains(name)
                 && !VALIDATION.contains(name)
+                && !IcebergTopic.NAMES.contains(name)
                 && !LAYOUT.contains(name);
     }
 
@@ -113,6 +115,9 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
         } else if (name.equals(TopicProperties.LEADERS_PREFERENCE.name())) {
             ignored.add(
                     new Skipped(name, value, "each cluster has its own racks", "set it on the mirror if you want it"));
+        } else if (IcebergTopic.NAMES.contains(name)) {
+            ignored.add(new Skipped(
+                    name, value, "each cluster writes its own tables", "set it on the mirror if you want it"));
         } else if (DURABILITY.contains(name)) {
             ignored.add(new Skipped(
                     name,

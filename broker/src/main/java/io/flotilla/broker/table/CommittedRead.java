@@ -1,0 +1,135 @@
+package io.flotilla.broker.table;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.log.model.ReadResult;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.record.BatchCursor;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** One attempt at {@link TableHost#read}. Lives on the replica's loop. */
+final class CommittedRead {
+    /** The topic's limit may have been higher when a batch arrived. */
+    private static final int MIN_BATCH_LIMIT = 256 << 20;
+
+    private final Replica replica;
+    private final Executor blocking;
+    private final int maxBytes;
+    private final long logStart;
+    private final long stableEnd;
+    private final long from;
+
+    private CommittedRead(Replica replica, Executor blocking, long offset, int maxBytes) {
+        this.replica = replica;
+        this.blocking = blocking;
+        this.maxBytes = maxBytes;
+        this.logStart = replica.logStartOffset();
+        this.stableEnd = replica.lastStableOffset();
+        this.from = Math.max(offset, logStart);
+    }
+
+    /** Any thread. */
+    static CompletableFuture<CommittedRecords> start(Replica replica, Executor blocking, long offset, int maxBytes) {
+        return CompletableFuture.completedFuture(null)
+                .thenComposeAsync(
+                        nothing -> new CommittedRead(replica, blocking, offset, maxBytes).run(), replica.loop());
+    }
+
+    private CompletableFuture<CommittedRecords> run() {
+        if (!replica.isLeading()) {
+            throw new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER, replica.name() + " is changing its leader");
+        }
+        return from >= stableEnd
+                ? nothingUpTo(from)
+                : replica.reads().readStable(from, maxBytes, true).thenCompose(this::take);
+    }
+
+    private CompletableFuture<CommittedRecords> take(ReadResult result) {
+        if (result instanceof ReadResult.Batches batches) {
+            if (!batches.bytes().isReadable()) {
+                batches.bytes().release();
+                // The read passed only what compaction has emptied.
+                return nothingUpTo(
+                        Math.max(from, Math.min(stableEnd, replica.log().offsetAfter(batches.lastIndex()))));
+            }
+            long pauseMs =
+                    replica.directory().background().record(batches.bytes().readableBytes());
+            return copy(batches.bytes(), batches.aborted()).thenCombine(pause(pauseMs), (records, paused) -> records);
+        } else if (result instanceof ReadResult.Tiered tiered) {
+            return copy(tiered.bytes(), tiered.aborted());
+        } else if (result instanceof ReadResult.Downloading downloading) {
+            return downloading
+                    .done()
+                    .exceptionally(failure -> {
+                        throw unreadable("the object store of tiered storage failed");
+                    })
+                    .thenCompose(done -> start(replica, blocking, from, maxBytes));
+        } else if (result instanceof ReadResult.OutOfRange && replica.logStartOffset() > from) {
+            return start(replica, blocking, from, maxBytes);
+        } else if (result instanceof ReadResult.Damaged damaged) {
+            replica.damaged(damaged.damage());
+            throw unreadable("a corrupt batch awaits repair");
+        }
+        throw unreadable(
+                result instanceof ReadResult.StoreUnavailable
+                        ? "the object store of tiered storage is unavailable"
+                        : "its log is unavailable");
+    }
+
+    private ApiException unreadable(String why) {
+        return new ApiException(
+                ErrorCode.KAFKA_STORAGE_ERROR, "Cannot read " + replica.name() + " at offset " + from + ": " + why);
+    }
+
+    private CompletableFuture<Void> pause(long ms) {
+        if (ms == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        replica.loop().schedule(() -> over.complete(null), ms);
+        return over;
+    }
+
+    /** Off the loop, because the bytes may still be in their file. */
+    private CompletableFuture<CommittedRecords> copy(ByteBuf bytes, List<AbortedTransaction> aborted) {
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            ByteBuf batches = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes));
+                            BatchCursor cursor = new BatchCursor().wrap(batches);
+                            long next = from;
+                            while (cursor.next() == BatchCursor.Step.BATCH) {
+                                next = cursor.batch().nextOffset();
+                            }
+                            return records(next, batches, aborted);
+                        },
+                        blocking)
+                .whenComplete((records, failure) -> bytes.release());
+    }
+
+    private CompletableFuture<CommittedRecords> nothingUpTo(long next) {
+        return CompletableFuture.completedFuture(records(next, Unpooled.EMPTY_BUFFER, List.of()));
+    }
+
+    private CommittedRecords records(long next, ByteBuf batches, List<AbortedTransaction> aborted) {
+        FetchResponse.Partition fetched = FetchResponse.Partition.builder()
+                .logStartOffset(logStart)
+                .lastStableOffset(stableEnd)
+                .abortedTransactions(aborted.stream()
+                        .map(each -> new FetchResponse.AbortedTransaction(each.producerId(), each.firstOffset()))
+                        .toList())
+                .records(batches)
+                .build();
+        return new CommittedRecords(
+                from,
+                next,
+                fetched,
+                Math.max(MIN_BATCH_LIMIT, replica.config().decompression().batchBytes()));
+    }
+}

@@ -1,0 +1,21 @@
+package io.flotilla.broker.table;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A committer's report on its table. Times are milliseconds since the epoch. A number that is unknown, or a time that never was, is -1.
+ *
+ * @param table {@code NAMESPACE.NAME}
+ * @param lagRecords stable offsets that the table lacks, in all partitions
+ * @param caughtUpMs the table has every record that was stable at this time
+ * @param skippedOffsets offsets that were deleted before the table got them, since the table began
+ * @param problem why the table does not advance, or null
+ */
+public record TableStatus(
+        String table,
+        long lagRecords,
+        long lastCommitMs,
+        long caughtUpMs,
+        long skippedOffsets,
+        long lastGapMs,
+        @Nullable String problem) {}
