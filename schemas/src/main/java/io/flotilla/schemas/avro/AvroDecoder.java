@@ -49,6 +49,12 @@ final class AvroDecoder {
         }
     }
 
+    /** Reads a value that others may follow, and returns its length in bytes. */
+    int readFirst(Schema type) throws InvalidDataException {
+        value(type);
+        return in.position();
+    }
+
     private void value(Schema type) throws InvalidDataException {
         if (--valuesLeft < 0) {
             throw path.mistake("the payload declares more values than its " + in.limit() + " bytes justify");

@@ -6,6 +6,7 @@ import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
 import io.flotilla.schemas.model.SchemaType;
+import io.flotilla.schemas.model.TypedReader;
 import io.flotilla.schemas.text.JsonText;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -174,6 +175,11 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
         StringBuilder json = new StringBuilder();
         new AvroDecoder(payload, limits, json).read(root);
         return json.toString();
+    }
+
+    @Override
+    public TypedReader typedReader() {
+        return new TypedAvro(root, limits);
     }
 
     @Override

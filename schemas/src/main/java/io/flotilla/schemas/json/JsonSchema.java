@@ -8,6 +8,7 @@ import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
 import io.flotilla.schemas.model.SchemaType;
+import io.flotilla.schemas.model.TypedReader;
 import io.flotilla.schemas.text.JsonText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -109,6 +110,11 @@ public final class JsonSchema implements Schema {
     }
 
     @Override
+    public TypedReader typedReader() {
+        return new TypedJson(this, graph.root);
+    }
+
+    @Override
     public void validate(ByteBuffer payload) throws InvalidDataException {
         check(graph, read(payload), payload.remaining());
     }
@@ -120,7 +126,7 @@ public final class JsonSchema implements Schema {
         return value.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    private JsonNode read(ByteBuffer payload) throws InvalidDataException {
+    JsonNode read(ByteBuffer payload) throws InvalidDataException {
         if (payload.remaining() > limits.maxDecodedChars()) {
             throw new InvalidDataException(
                     "The JSON has " + payload.remaining() + " bytes; the limit is " + limits.maxDecodedChars());

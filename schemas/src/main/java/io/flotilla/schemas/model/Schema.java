@@ -47,6 +47,9 @@ public interface Schema {
     /** Returns the payload as one line of JSON. */
     String decode(ByteBuffer payload) throws InvalidDataException;
 
+    /** Returns a new reader of payloads as typed values. Creating one takes work, so use it for many payloads. */
+    TypedReader typedReader();
+
     /** Checks that the payload is exactly one value of this schema. */
     void validate(ByteBuffer payload) throws InvalidDataException;
 

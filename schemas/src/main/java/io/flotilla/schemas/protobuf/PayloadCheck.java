@@ -31,20 +31,29 @@ final class PayloadCheck {
     private final List<FieldDescriptor> path = new ArrayList<>();
     private final Map<Descriptor, List<FieldDescriptor>> required = new HashMap<>();
     private long weight;
+    private boolean asDeclared = true;
+
+    /**
+     * What a valid message holds.
+     *
+     * @param weight a measure of the memory that parsing would take
+     * @param asDeclared false if it has an unknown field, an extension, a number outside a closed enum, or a string that is not UTF-8
+     */
+    record Result(long weight, boolean asDeclared) {}
 
     private PayloadCheck(PayloadTypes types, int maxDepth) {
         this.types = types;
         this.maxDepth = maxDepth;
     }
 
-    /** Reads to the end, and returns a measure of the memory that parsing would take. */
-    static long check(CodedInputStream in, Descriptor type, PayloadTypes types, int maxDepth)
+    /** Reads to the end. */
+    static Result check(CodedInputStream in, Descriptor type, PayloadTypes types, int maxDepth)
             throws InvalidDataException {
         PayloadCheck check = new PayloadCheck(types, maxDepth);
         in.setRecursionLimit(maxDepth);
         try {
             check.message(in, type, 0);
-            return check.weight;
+            return new Result(check.weight, check.asDeclared);
         } catch (IOException e) {
             String where = check.path.isEmpty()
                     ? "message " + type.getFullName()
@@ -72,6 +81,7 @@ final class PayloadCheck {
                 throw new InvalidProtocolBufferException("a group's start and end do not match");
             }
             FieldDescriptor field = types.field(type, WireFormat.getTagFieldNumber(tag));
+            asDeclared &= field != null && !field.isExtension();
             if (field == null) {
                 skipUnknown(in, tag);
             } else if (isAny && tag == tag(1, WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
@@ -146,6 +156,10 @@ final class PayloadCheck {
         weight += VALUE_WEIGHT;
         if (field.needsUtf8Check()) {
             in.readStringRequireUtf8();
+        } else if (field.getType() == FieldDescriptor.Type.STRING) {
+            asDeclared &= in.readBytes().isValidUtf8();
+        } else if (field.getType() == FieldDescriptor.Type.ENUM && field.legacyEnumFieldTreatedAsClosed()) {
+            asDeclared &= field.getEnumType().findValueByNumber(in.readEnum()) != null;
         } else {
             in.skipField(tag);
         }

@@ -14,6 +14,7 @@ import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
 import io.flotilla.schemas.model.SchemaType;
+import io.flotilla.schemas.model.TypedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -133,6 +134,17 @@ public final class ProtobufSchema implements Schema {
     /** Also decodes a first message without indexes, as KafkaJS's client writes it. {@link #validate} refuses that: most readers fail on it. */
     @Override
     public String decode(ByteBuffer payload) throws InvalidDataException {
+        return print(read(payload).message());
+    }
+
+    String print(Message message) throws InvalidDataException {
+        return JsonDecoder.print(message, types, limits);
+    }
+
+    /** A payload's message, and {@link PayloadCheck.Result#asDeclared}. */
+    record Parsed(Message message, boolean asDeclared) {}
+
+    Parsed read(ByteBuffer payload) throws InvalidDataException {
         try {
             MessageIndexes.read(CodedInputStream.newInstance(payload.duplicate()), file);
         } catch (InvalidDataException noIndexes) {
@@ -151,8 +163,9 @@ public final class ProtobufSchema implements Schema {
         return decodeIndexed(payload);
     }
 
-    private String decodeIndexed(ByteBuffer payload) throws InvalidDataException {
-        if (check(payload) > limits.maxDecodedChars()) {
+    private Parsed decodeIndexed(ByteBuffer payload) throws InvalidDataException {
+        PayloadCheck.Result checked = check(payload);
+        if (checked.weight() > limits.maxDecodedChars()) {
             throw new InvalidDataException(
                     "the payload has too many values to decode within " + limits.maxDecodedChars() + " characters");
         }
@@ -160,15 +173,19 @@ public final class ProtobufSchema implements Schema {
         in.setRecursionLimit(limits.maxDepth());
         Descriptor type = MessageIndexes.read(in, file);
         try {
-            return JsonDecoder.print(
+            return new Parsed(
                     DynamicMessage.newBuilder(type)
                             .mergeFrom(in, types.extensions)
                             .buildPartial(),
-                    types,
-                    limits);
+                    checked.asDeclared());
         } catch (IOException e) {
             throw new InvalidDataException("message " + type.getFullName() + ": " + Mistake.reason(e));
         }
+    }
+
+    @Override
+    public TypedReader typedReader() {
+        return new TypedProtobuf(this);
     }
 
     @Override
@@ -176,7 +193,7 @@ public final class ProtobufSchema implements Schema {
         check(payload);
     }
 
-    private long check(ByteBuffer payload) throws InvalidDataException {
+    private PayloadCheck.Result check(ByteBuffer payload) throws InvalidDataException {
         CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
         return PayloadCheck.check(in, MessageIndexes.read(in, file), types, limits.maxDepth());
     }
