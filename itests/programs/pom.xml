@@ -19,6 +19,7 @@
     <module>kafka-3.9</module>
     <module>kafka-4.3</module>
     <module>spark</module>
+    <module>spark-iceberg</module>
     <module>spring</module>
   </modules>
 

@@ -30,14 +30,18 @@ public final class SeaweedFs implements AutoCloseable {
             """;
 
     private final URI endpoint;
+    private final URI catalog;
+    private final String master;
     private final Command command;
     private final Background process;
 
     private SeaweedFs(Path directory, String host) throws IOException {
-        int[] ports = FreePorts.find(2 * SERVERS.size());
+        int[] ports = FreePorts.find(2 * SERVERS.size() + 1);
+        this.catalog = URI.create("http://" + host + ":" + ports[ports.length - 1]);
+        this.master = host + ":" + ports[2] + "." + ports[3];
         Path users = Files.writeString(directory.resolve("users.json"), USERS.formatted(ACCESS_KEY, SECRET_KEY));
         Command server = Command.of(WEED, "server", "-s3", "-ip=" + host, "-ip.bind=" + host, "-dir=" + directory)
-                .and("-s3.config=" + users, "-s3.port.iceberg=0", "-master.telemetry=false")
+                .and("-s3.config=" + users, "-s3.port.iceberg=" + catalog.getPort(), "-master.telemetry=false")
                 .and("-master.electionTimeout=1s", "-master.volumeSizeLimitMB=256", "-volume.max=100")
                 .and("-s3.localSocket=s3.sock", "-filer.localSocket=filer.sock")
                 .in(directory);
@@ -90,6 +94,18 @@ public final class SeaweedFs implements AutoCloseable {
 
     URI endpoint() {
         return endpoint;
+    }
+
+    /** The Iceberg REST catalog, which needs {@link #createWarehouse}. */
+    URI catalog() {
+        return catalog;
+    }
+
+    void createWarehouse() {
+        Command.of(WEED, "shell", "-master=" + master)
+                .reading(List.of("s3tables.bucket -create -name warehouse -account admin"))
+                .run()
+                .orFail();
     }
 
     /** AWS's own client for this server; the caller closes it. */

@@ -26,8 +26,12 @@ final class SparkTest {
     }
 
     static Command job(String name) throws IOException {
+        return job("spark", name);
+    }
+
+    static Command job(String module, String name) throws IOException {
         return Program.of(
-                        "spark",
+                        module,
                         "io.flotilla.programs." + name,
                         "-Xmx1g",
                         "--add-opens=java.base/java.nio=ALL-UNNAMED",

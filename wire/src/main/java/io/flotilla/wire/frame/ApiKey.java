@@ -53,6 +53,7 @@ import io.flotilla.wire.message.DigestMirrorRequest;
 import io.flotilla.wire.message.ElectLeadersRequest;
 import io.flotilla.wire.message.EndTxnRequest;
 import io.flotilla.wire.message.ExplainAccessRequest;
+import io.flotilla.wire.message.ExportTableRequest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.ForceReplicaRequest;
@@ -235,6 +236,7 @@ public enum ApiKey {
     DESCRIBE_CLIENT_METRICS(DescribeClientMetricsRequest.API),
     READ_STATE_LOG(ReadStateLogRequest.API),
     APPEND_STATE_LOG(AppendStateLogRequest.API),
+    EXPORT_TABLE(ExportTableRequest.API),
     DESCRIBE_MEMORY(DescribeMemoryRequest.API),
     LIST_IDLE_GROUPS(ListIdleGroupsRequest.API),
     EXPLAIN_ACCESS(ExplainAccessRequest.API);

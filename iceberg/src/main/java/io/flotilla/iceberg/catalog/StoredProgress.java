@@ -1,0 +1,89 @@
+package io.flotilla.iceberg.catalog;
+
+import static java.util.stream.Collectors.joining;
+
+import io.flotilla.iceberg.progress.Progress;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.util.SnapshotUtil;
+
+/**
+ * A table's progress, as the table stores it. Each commit writes it twice: to its snapshot's summary, which follows a rollback, and to
+ * the table's properties, which survive the expiry of snapshots.
+ */
+public final class StoredProgress {
+    private static final String TOPIC_ID = "flotilla.topic-id";
+    private static final String OFFSETS = "flotilla.offsets";
+    private static final String SKIPPED_OFFSETS = "flotilla.skipped-offsets";
+    private static final String LAST_GAP_MS = "flotilla.last-gap-ms";
+
+    /** Of the snapshot that the values were written with; 0 in a new table. */
+    private static final String SEQUENCE_NUMBER = "flotilla.sequence-number";
+
+    private static final String ADVICE = ". Set iceberg.table to another name, or drop the table";
+
+    private StoredProgress() {}
+
+    /**
+     * Returns the progress of the table's current snapshot.
+     *
+     * @throws IllegalStateException with a message for the operator, if the table does not tell
+     */
+    public static Progress read(Table table) {
+        try {
+            Map<String, String> stored = find(table);
+            return new Progress(
+                    UUID.fromString(get(stored, TOPIC_ID)),
+                    Arrays.stream(get(stored, OFFSETS).split(",", -1))
+                            .map(Long::valueOf)
+                            .toList(),
+                    Long.parseLong(get(stored, SKIPPED_OFFSETS)),
+                    Long.parseLong(get(stored, LAST_GAP_MS)));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalStateException("The table's flotilla.* properties are malformed" + ADVICE, e);
+        }
+    }
+
+    private static Map<String, String> find(Table table) {
+        long oldest = 0;
+        for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+            if (snapshot.summary() != null && snapshot.summary().containsKey(OFFSETS)) {
+                return snapshot.summary();
+            }
+            oldest = snapshot.sequenceNumber();
+        }
+        // The properties apply only if their snapshot was an ancestor of those that are left.
+        if (Long.parseLong(get(table.properties(), SEQUENCE_NUMBER)) > oldest) {
+            throw new IllegalStateException(
+                    "The table was rolled back to a snapshot whose offsets have expired" + ADVICE);
+        }
+        return table.properties();
+    }
+
+    private static String get(Map<String, String> stored, String name) {
+        String value = stored.get(name);
+        if (value == null) {
+            throw new IllegalStateException(
+                    "Flotilla did not create the table, or its property " + name + " was removed" + ADVICE);
+        }
+        return value;
+    }
+
+    static Map<String, String> summary(Progress progress) {
+        return Map.of(
+                TOPIC_ID, progress.topicId().toString(),
+                OFFSETS, progress.offsets().stream().map(String::valueOf).collect(joining(",")),
+                SKIPPED_OFFSETS, Long.toString(progress.skippedOffsets()),
+                LAST_GAP_MS, Long.toString(progress.lastGapMs()));
+    }
+
+    static Map<String, String> properties(Progress progress, long sequenceNumber) {
+        Map<String, String> properties = new HashMap<>(summary(progress));
+        properties.put(SEQUENCE_NUMBER, Long.toString(sequenceNumber));
+        return properties;
+    }
+}

@@ -1,0 +1,61 @@
+package io.flotilla.iceberg.catalog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.flotilla.iceberg.commit.Tables;
+import io.flotilla.iceberg.progress.Progress;
+import io.flotilla.wire.message.ExportTableResponse.File;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import org.apache.iceberg.AppendFiles;
+import org.apache.iceberg.BaseTransaction;
+import org.apache.iceberg.ContentFileParser;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.relocated.com.google.common.util.concurrent.MoreExecutors;
+import org.apache.iceberg.util.JsonUtil;
+
+/** A loaded table that nothing refreshes, so a commit builds on exactly the snapshot whose progress was read. */
+record TableVersion(Table table, Progress progress) implements Tables.Version {
+    @Override
+    public UUID tableId() {
+        return table.uuid();
+    }
+
+    @Override
+    public long committedMs() {
+        Snapshot current = table.currentSnapshot();
+        return current == null ? -1 : current.timestampMillis();
+    }
+
+    @Override
+    public boolean append(List<File> files, Progress next) {
+        // Iceberg's own threads would hold up the JVM's exit for two minutes while the store hangs.
+        ExecutorService thisThread = MoreExecutors.newDirectExecutorService();
+        BaseTransaction draft = (BaseTransaction) table.newTransaction();
+        AppendFiles append = draft.newAppend().scanManifestsWith(thisThread).writeManifestsWith(thisThread, 1);
+        files.forEach(file -> append.appendFile(parse(file)));
+        StoredProgress.summary(next).forEach(append::set);
+        append.commit();
+        TableMetadata appended = draft.currentMetadata();
+        TableMetadata updated = TableMetadata.buildFrom(appended)
+                .setProperties(StoredProgress.properties(next, appended.lastSequenceNumber()))
+                .build();
+        try {
+            // Not commitTransaction(): after a conflict it would append the files to whatever the table has become.
+            draft.underlyingOps().commit(draft.startMetadata(), updated);
+            return true;
+        } catch (CommitFailedException e) {
+            return false;
+        }
+    }
+
+    private DataFile parse(File file) {
+        return JsonUtil.parse(
+                new String(file.json(), UTF_8), json -> (DataFile) ContentFileParser.fromJson(json, table.specs()));
+    }
+}

@@ -1,0 +1,20 @@
+package io.flotilla.iceberg.commit;
+
+import io.flotilla.wire.message.ExportTableRequest;
+import io.flotilla.wire.message.ExportTableResponse;
+import java.util.Collection;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/** The brokers of one topic, as its committer sees them. The answers may be out of date. Thread-safe; no call blocks. */
+public interface Brokers {
+    int partitions();
+
+    OptionalInt leader(int partition);
+
+    /** The brokers with a replica of any partition. */
+    Collection<Integer> hosts();
+
+    /** Fails if the broker does not answer in time. */
+    CompletableFuture<ExportTableResponse> call(int broker, ExportTableRequest request);
+}

@@ -1,0 +1,273 @@
+package io.flotilla.iceberg.commit;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.table.TableStatus;
+import io.flotilla.iceberg.progress.Progress;
+import io.flotilla.iceberg.progress.Target;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ExportTableRequest;
+import io.flotilla.wire.message.ExportTableResponse;
+import io.flotilla.wire.message.ExportTableResponse.Export;
+import io.flotilla.wire.message.ExportTableResponse.File;
+import io.flotilla.wire.message.ExportTableResponse.Range;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one table up with its topic. In each round it reads the table's offsets, has the leaders export from there, and appends their
+ * files. Several committers of one table waste work but add no row twice: each appends only to the version whose offsets it checked.
+ *
+ * <p>Steps must not overlap. {@link #stop} may be called from any thread.
+ */
+public final class Committer {
+    private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
+
+    private static final long MIN_POLL_MS = 20;
+    private static final long MAX_POLL_MS = 500;
+    private static final long RETRY_STEP_MS = 2_000;
+
+    /** A round commits without the leaders that take longer. Their exports join a later round. */
+    private static final long MAX_ROUND_MS = 30_000;
+
+    private static final int MAX_CONFLICTS = 3;
+
+    /**
+     * What all committers of a broker share.
+     *
+     * @param executor runs the calls that block
+     * @param explain words a failure for an operator, without secrets
+     */
+    public record Context(
+            Tables tables, Executor executor, Clock clock, long intervalMs, Function<Throwable, String> explain) {}
+
+    private final Target target;
+    private final Brokers brokers;
+    private final Context context;
+    private volatile boolean stopped;
+
+    /** Null between rounds. */
+    private @Nullable Round round;
+
+    private boolean backlog = true;
+    private int failedRounds;
+
+    // Only for the status: every decision reads the table again.
+    private Progress known;
+    private long lag = -1;
+    private long committedMs = -1;
+    private long caughtUpMs = -1;
+    private @Nullable String problem;
+
+    public Committer(Target target, Brokers brokers, Context context) {
+        this.target = target;
+        this.brokers = brokers;
+        this.context = context;
+        this.known = Progress.initial(target.topicId(), 0);
+    }
+
+    /** Starts or continues a round. Never fails; completes with the milliseconds to wait before the next step. */
+    public CompletableFuture<Long> step() {
+        return CompletableFuture.supplyAsync(this::currentRound, context.executor())
+                .thenCompose(this::poll)
+                .thenApplyAsync(this::finishIfDue, context.executor())
+                .exceptionally(this::failed);
+    }
+
+    /** Call between steps. */
+    public TableStatus status() {
+        return new TableStatus(
+                target.table(), lag, committedMs, caughtUpMs, known.skippedOffsets(), known.lastGapMs(), problem);
+    }
+
+    /** Starts no further commit. One that has begun may still succeed. */
+    public void stop() {
+        stopped = true;
+    }
+
+    private Round currentRound() {
+        if (round == null) {
+            long now = context.clock().nanoTime();
+            round = new Round(open(), brokers, now);
+        }
+        return round;
+    }
+
+    private Tables.Version open() {
+        if (stopped) {
+            throw new CancellationException();
+        }
+        Tables.Version table =
+                context.tables().open(target.table(), Progress.initial(target.topicId(), brokers.partitions()));
+        if (!table.progress().topicId().equals(target.topicId())) {
+            throw new IllegalStateException("The table belongs to another topic, or to an earlier topic of this name."
+                    + " Set iceberg.table to another name, or drop the table");
+        }
+        known = table.progress();
+        committedMs = table.committedMs();
+        return table;
+    }
+
+    private CompletableFuture<Round> poll(Round current) {
+        Map<Integer, CompletableFuture<ExportTableResponse>> calls = new TreeMap<>();
+        current.pending()
+                .forEach((broker, partitions) -> calls.put(
+                        broker,
+                        brokers.call(broker, request(current.tableId, current.start, partitions))
+                                .exceptionally(this::noAnswer)));
+        return CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> {
+                    calls.forEach((broker, call) -> current.answered(broker, call.join()));
+                    return current;
+                });
+    }
+
+    private ExportTableRequest request(UUID tableId, Progress progress, List<Integer> partitions) {
+        List<Long> offsets = IntStream.range(0, brokers.partitions())
+                .mapToObj(progress::offset)
+                .toList();
+        return new ExportTableRequest(target.topicId(), target.table(), tableId, offsets, partitions, backlog);
+    }
+
+    private ExportTableResponse noAnswer(Throwable failure) {
+        String message = "No answer; check that it runs and has iceberg.catalog.uri: "
+                + context.explain().apply(failure);
+        return new ExportTableResponse(ErrorCode.BROKER_NOT_AVAILABLE.code(), message, false, List.of());
+    }
+
+    private long finishIfDue(Round current) {
+        boolean unfinished = !current.pending().isEmpty();
+        if (unfinished && ageMs(current) < MAX_ROUND_MS) {
+            return Math.min(MAX_POLL_MS, MIN_POLL_MS + ageMs(current) / 8);
+        }
+        round = null;
+        Progress reached = commit(current);
+        announce(request(current.tableId, reached, List.of()));
+
+        known = reached;
+        long behind = current.lag(reached);
+        lag = current.coversAllPartitions() ? behind : -1;
+        if (lag == 0 && current.problem() == null) {
+            caughtUpMs = current.exports().stream()
+                    .mapToLong(Export::startedMs)
+                    .min()
+                    .orElse(caughtUpMs);
+        }
+        backlog = unfinished || behind > 0;
+        String cause = current.problem();
+        if (cause != null) {
+            return delayed(cause);
+        }
+        if (!unfinished || !reached.equals(current.start)) {
+            recovered();
+        }
+        return backlog ? MIN_POLL_MS : Math.max(0, context.intervalMs() - ageMs(current));
+    }
+
+    /** Appends the exports that continue the table, and returns its progress after that. */
+    private Progress commit(Round current) {
+        List<Export> exports = current.exports();
+        if (exports.stream()
+                .flatMap(export -> export.ranges().stream())
+                .allMatch(range -> range.from() == range.to())) {
+            return current.start;
+        }
+        for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
+            Tables.Version table = open();
+            if (!table.tableId().equals(current.tableId)) {
+                throw new IllegalStateException("The table was dropped; the export restarts at the log's start");
+            }
+            Optional<Progress> reached = append(table, exports);
+            if (reached.isPresent()) {
+                return reached.get();
+            }
+        }
+        throw new IllegalStateException(
+                "The catalog refused " + MAX_CONFLICTS + " commits in a row, because another writer changed the table");
+    }
+
+    /** Returns empty if the table has changed. */
+    private Optional<Progress> append(Tables.Version table, List<Export> exports) {
+        long nowMs = context.clock().millis();
+        Progress next = table.progress();
+        List<File> files = new ArrayList<>();
+        List<Range> ranges = new ArrayList<>();
+        for (Export export : exports) {
+            Optional<Progress> after = next.after(export.ranges(), nowMs);
+            if (after.isPresent()) {
+                next = after.get();
+                files.addAll(export.files());
+                ranges.addAll(export.ranges());
+            }
+        }
+        if (!next.equals(table.progress())) {
+            if (!table.append(files, next)) {
+                return Optional.empty();
+            }
+            committedMs = nowMs;
+            ranges.stream().filter(range -> range.skipped() > 0).forEach(this::logGap);
+        }
+        return Optional.of(next);
+    }
+
+    private void logGap(Range range) {
+        LOG.warn(
+                "Table {} has a gap: {}-{} deleted {} offsets between {} and {} before their export",
+                target.table(),
+                target.topic(),
+                range.partition(),
+                range.skipped(),
+                range.from(),
+                range.to());
+    }
+
+    /** Lets all replicas delete and compact what the table has. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the next round repeats a lost message
+    private void announce(ExportTableRequest offsets) {
+        for (int broker : brokers.hosts()) {
+            brokers.call(broker, offsets);
+        }
+    }
+
+    private long failed(Throwable failure) {
+        round = null;
+        lag = -1;
+        return delayed(context.explain().apply(failure));
+    }
+
+    /** Returns the milliseconds until the retry. One failed round is no problem yet: any election can cause it. */
+    private long delayed(String cause) {
+        if (++failedRounds > 1) {
+            if (problem == null && !stopped) {
+                LOG.warn("Table {} of topic {} is delayed: {}", target.table(), target.topic(), cause);
+            }
+            problem = cause;
+        }
+        return Math.min(context.intervalMs(), failedRounds * RETRY_STEP_MS);
+    }
+
+    private void recovered() {
+        if (problem != null) {
+            LOG.info("Table {} of topic {} continues", target.table(), target.topic());
+        }
+        problem = null;
+        failedRounds = 0;
+    }
+
+    private long ageMs(Round current) {
+        return NANOSECONDS.toMillis(context.clock().nanoTime() - current.startedNanos);
+    }
+}

@@ -1,0 +1,225 @@
+package io.flotilla.iceberg.export;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.flotilla.broker.component.BrokerCore;
+import io.flotilla.broker.config.iceberg.IcebergProperties;
+import io.flotilla.broker.memory.Lease;
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.table.CommittedRecords;
+import io.flotilla.iceberg.catalog.CatalogClient;
+import io.flotilla.iceberg.progress.Progress;
+import io.flotilla.iceberg.rows.TableLayout;
+import io.flotilla.iceberg.rows.TableWriter;
+import io.flotilla.wire.message.ExportTableResponse.Export;
+import io.flotilla.wire.message.ExportTableResponse.File;
+import io.flotilla.wire.message.ExportTableResponse.Range;
+import io.flotilla.wire.record.Record;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import org.apache.iceberg.ContentFileParser;
+import org.apache.iceberg.Table;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one job: copies its partitions, one after the other, to their last stable offsets or until the job reaches a limit. */
+public final class Exporter {
+    /** Lets other topics take turns with a backlog, and bounds what a failure repeats. */
+    private static final long MAX_JOB_NANOS = SECONDS.toNanos(15);
+
+    /** Bounds the answer to the committer, because scattered timestamps need a file for each day. */
+    private static final int MAX_FILES = 200;
+
+    private static final int READ_BYTES = 1 << 20;
+    private static final long READ_TIMEOUT_SECONDS = 60;
+    private static final long MIN_MEMORY_BYTES = 8 << 20;
+    private static final long MAX_MEMORY_BYTES = 256 << 20;
+
+    private record Output(Table table, TableWriter writer, Lease memory) {}
+
+    private final BrokerCore core;
+    private final CatalogClient catalog;
+    private final Job job;
+    private final List<Cursor> cursors = new ArrayList<>();
+
+    /** Null until the first record, so that an idle topic costs no call to the catalog. */
+    private @Nullable Output output;
+
+    private @Nullable String problem;
+    private long readNanos;
+
+    private Exporter(BrokerCore core, CatalogClient catalog, Job job) {
+        this.core = core;
+        this.catalog = catalog;
+        this.job = job;
+    }
+
+    /** Blocks, and never throws: the export of a failed job has a problem, no files and only empty ranges. */
+    public static Export run(BrokerCore core, CatalogClient catalog, Job job) {
+        long startedMs = core.clock().millis();
+        Exporter exporter = new Exporter(core, catalog, job);
+        try {
+            List<File> files = exporter.writeFiles();
+            return new Export(
+                    startedMs, exporter.cursors.stream().map(Cursor::copied).toList(), files, exporter.problem);
+        } catch (RuntimeException | Error e) {
+            return new Export(
+                    startedMs,
+                    exporter.cursors.stream().map(Cursor::empty).toList(),
+                    List.of(),
+                    core.tables().explain(e));
+        }
+    }
+
+    private List<File> writeFiles() {
+        try {
+            job.offsets().forEach(this::addCursor);
+            copyAll();
+            if (output == null) {
+                return List.of();
+            }
+            var specs = output.table().specs();
+            return output.writer().finish().stream()
+                    .map(file -> new File(ContentFileParser.toJson(file, specs.get(file.specId()))
+                            .getBytes(UTF_8)))
+                    .toList();
+        } finally {
+            if (output != null) {
+                output.memory().close();
+                output.writer().close();
+            }
+        }
+    }
+
+    /** Finds the partition's end before anything is written, so that the lag is known while the store is away. */
+    private void addCursor(int partition, long offset) {
+        CommittedRecords first = read(partition, offset, 1);
+        if (first == null) {
+            return;
+        }
+        if (offset > first.lastStableOffset()) {
+            problem = "The table has partition " + partition + " up to offset " + offset + ", but the log ends at "
+                    + first.lastStableOffset() + ". Set iceberg.table to another name, or roll the table back";
+        } else {
+            cursors.add(new Cursor(partition, offset, first.lastStableOffset()));
+        }
+    }
+
+    private void copyAll() {
+        List<Cursor> behind =
+                new ArrayList<>(cursors.stream().filter(Cursor::isBehind).toList());
+        // Otherwise the first partition could use up the files of every job.
+        Collections.rotate(behind, (int) core.clock().millis());
+        long deadline = core.clock().nanoTime() + MAX_JOB_NANOS;
+        // Each gets an equal share of the time that is left.
+        for (int i = 0; i < behind.size(); i++) {
+            long now = core.clock().nanoTime();
+            behind.get(i).copyUntil(now + (deadline - now) / (behind.size() - i));
+        }
+    }
+
+    /** Returns null after a failure, which does not hold up the job's other partitions. */
+    private @Nullable CommittedRecords read(int partition, long offset, int maxBytes) {
+        if (job.cancelled().getAsBoolean()) {
+            throw new CancellationException();
+        }
+        try {
+            CommittedRecords records = core.tables()
+                    .read(new PartitionId(job.target().topicId(), partition), offset, maxBytes)
+                    .orTimeout(READ_TIMEOUT_SECONDS, SECONDS)
+                    .join();
+            readNanos = core.clock().nanoTime();
+            return records;
+        } catch (CompletionException e) {
+            problem =
+                    "Cannot read partition " + partition + ": " + core.tables().explain(e);
+            return null;
+        }
+    }
+
+    private TableWriter writer() {
+        if (output == null) {
+            Table table = catalog.load(job.target().table());
+            if (!table.uuid().equals(job.tableId())) {
+                throw new IllegalStateException("The table was dropped during an export");
+            }
+            TableLayout.check(table);
+            MemoryPool pool = core.memory().pool(Pool.ICEBERG);
+            long share = pool.limitBytes() / core.config().get(IcebergProperties.THREADS);
+            long bytes = Math.max(MIN_MEMORY_BYTES, Math.min(MAX_MEMORY_BYTES, share));
+            RegistryLookup schemas = job.target().decode()
+                    ? new RegistryLookup(core, job.target().topic(), () -> readNanos)
+                    : null;
+            output = new Output(table, new TableWriter(table, schemas, bytes - READ_BYTES), pool.lease(bytes));
+        }
+        return output.writer();
+    }
+
+    private boolean isFull() {
+        return output != null && output.writer().fileCount() >= MAX_FILES;
+    }
+
+    private final class Cursor {
+        private final int partition;
+        private final long from;
+        private final long end;
+
+        /** The writer has exactly the records from {@link #from} up to here. */
+        private long next;
+
+        private long skipped;
+
+        /** Whether the writer was full before the last read's last record. */
+        private boolean cutShort;
+
+        Cursor(int partition, long from, long end) {
+            this.partition = partition;
+            this.from = from;
+            this.next = from;
+            this.end = end;
+        }
+
+        boolean isBehind() {
+            return next < end;
+        }
+
+        void copyUntil(long deadlineNanos) {
+            while (isBehind() && !isFull() && core.clock().nanoTime() - deadlineNanos < 0) {
+                CommittedRecords records = read(partition, next, READ_BYTES);
+                if (records == null) {
+                    return;
+                }
+                if (next != Progress.LOG_START) {
+                    skipped += records.startOffset() - next;
+                }
+                next = records.nextOffset();
+                records.forEach(this::write);
+            }
+        }
+
+        private void write(Record record) {
+            if (cutShort) {
+                return;
+            }
+            if (isFull()) {
+                cutShort = true;
+                next = record.offset();
+            } else {
+                writer().write(partition, record);
+            }
+        }
+
+        Range copied() {
+            return new Range(partition, from, next, skipped, end);
+        }
+
+        Range empty() {
+            return new Range(partition, from, from, 0, end);
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package io.flotilla.iceberg.commit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.iceberg.catalog.CatalogClient;
+import io.flotilla.iceberg.catalog.CatalogServer;
+import io.flotilla.iceberg.progress.Target;
+import io.flotilla.iceberg.rows.TableLayout;
+import io.flotilla.wire.message.ExportTableRequest;
+import io.flotilla.wire.message.ExportTableResponse;
+import io.flotilla.wire.message.ExportTableResponse.Export;
+import io.flotilla.wire.message.ExportTableResponse.File;
+import io.flotilla.wire.message.ExportTableResponse.Range;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.iceberg.ContentFileParser;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Table;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Committers, Iceberg's client and other writers against a catalog that commits atomically. */
+final class CommitRacesTest {
+    private static final String TABLE = "lake.orders";
+
+    @AutoClose
+    private final CatalogServer server = new CatalogServer();
+
+    @AutoClose
+    private final CatalogClient client = new CatalogClient(server.clientProperties());
+
+    private UUID topicId = new UUID(1, 1);
+    private volatile long logEnd;
+
+    CommitRacesTest() throws IOException {
+        commitUpTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeposedCommitterAddsNoRow(boolean afterUpkeep) throws IOException {
+        server.interceptNextCommit(late -> {
+            commitUpTo(250);
+            if (afterUpkeep) {
+                expireOurSnapshots();
+            }
+            return late.get();
+        });
+        commitUpTo(200);
+        assertThat(rows()).isEqualTo(250);
+        commitUpTo(300);
+        assertThat(rows()).isEqualTo(300);
+    }
+
+    @Test
+    void racingCommittersHaveOneWinner() throws IOException {
+        for (int race = 2; race < 6; race++) {
+            logEnd = 100L * race;
+            Stream.generate(this::committer)
+                    .limit(3)
+                    .map(committer ->
+                            CompletableFuture.runAsync(() -> committer.step().join(), task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            assertThat(rows()).isEqualTo(logEnd);
+        }
+    }
+
+    @Test
+    void upkeepDuringACommitOnlyRepeatsIt() throws IOException {
+        server.interceptNextCommit(commit -> {
+            expireOurSnapshots();
+            return commit.get();
+        });
+        commitUpTo(200);
+        assertThat(rows()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theTableTellsAnUnknownOutcome(boolean applied) throws IOException {
+        server.interceptNextCommit(commit -> {
+            throw new IllegalStateException("lost " + (applied ? commit.get() : "the request"));
+        });
+        Committer committer = commitUpTo(200);
+        assertThat(rows()).isEqualTo(applied ? 200 : 100);
+        committer.step().join();
+        assertThat(rows()).isEqualTo(200);
+    }
+
+    @Test
+    void aRollbackIsExportedAgain() throws IOException {
+        long first = table().currentSnapshot().snapshotId();
+        commitUpTo(200);
+        table().manageSnapshots().rollbackTo(first).commit();
+        commitUpTo(300);
+        assertThat(rows()).isEqualTo(300);
+    }
+
+    @Test
+    void aRollbackToUnknownOffsetsStops() throws IOException {
+        expireOurSnapshots();
+        long foreign = table().currentSnapshot().snapshotId();
+        commitUpTo(200);
+        table().manageSnapshots().rollbackTo(foreign).commit();
+        assertStops("rolled back");
+    }
+
+    @Test
+    void missingProgressIsNotZero() throws IOException {
+        expireOurSnapshots();
+        table().updateProperties().remove("flotilla.offsets").commit();
+        assertStops("flotilla.offsets was removed");
+        table().updateProperties().set("flotilla.offsets", "1,,x").commit();
+        assertStops("malformed");
+    }
+
+    @Test
+    void anotherTopicDoesNotContinueTheTable() throws IOException {
+        topicId = new UUID(2, 2);
+        assertStops("another topic");
+    }
+
+    @Test
+    void aDroppedTablesCommitDoesNotReachItsSuccessor() throws IOException {
+        server.interceptNextCommit(late -> {
+            server.drop(TABLE);
+            commitUpTo(100);
+            return late.get();
+        });
+        commitUpTo(200);
+        assertThat(rows()).isEqualTo(100);
+    }
+
+    private void assertStops(String cause) throws IOException {
+        Committer committer = commitUpTo(300);
+        committer.step().join();
+        assertThat(committer.status().problem()).contains(cause, "iceberg.table");
+        assertThat(rows()).isEqualTo(100);
+    }
+
+    private void expireOurSnapshots() {
+        table().rewriteManifests().clusterBy(file -> 0).commit();
+        table().expireSnapshots().expireOlderThan(Long.MAX_VALUE).commit();
+        assertThat(table().snapshots()).hasSize(1);
+    }
+
+    private Table table() {
+        return server.table(TABLE);
+    }
+
+    private long rows() throws IOException {
+        long rows = 0;
+        try (var tasks = table().newScan().planFiles()) {
+            for (FileScanTask task : tasks) {
+                rows += task.file().recordCount();
+            }
+        }
+        return rows;
+    }
+
+    /** Runs one round of a new committer. */
+    private Committer commitUpTo(long end) {
+        logEnd = end;
+        Committer committer = committer();
+        committer.step().join();
+        return committer;
+    }
+
+    private Committer committer() {
+        return new Committer(
+                new Target(topicId, "orders", TABLE, false),
+                new OneLeader(),
+                new Committer.Context(client, Runnable::run, new ManualClock(), 1000, Throwable::toString));
+    }
+
+    /** Exports at once, to a file that exists only as metadata. */
+    private final class OneLeader implements Brokers {
+        @Override
+        public int partitions() {
+            return 1;
+        }
+
+        @Override
+        public OptionalInt leader(int partition) {
+            return OptionalInt.of(1);
+        }
+
+        @Override
+        public Collection<Integer> hosts() {
+            return List.of();
+        }
+
+        @Override
+        public CompletableFuture<ExportTableResponse> call(int broker, ExportTableRequest request) {
+            long from = request.offsets().get(0);
+            DataFile file = DataFiles.builder(TableLayout.spec())
+                    .withPath(UUID.randomUUID() + ".parquet")
+                    .withFileSizeInBytes(1)
+                    .withRecordCount(logEnd - Math.max(0, from))
+                    .build();
+            List<File> files = List.of(
+                    new File(ContentFileParser.toJson(file, TableLayout.spec()).getBytes(UTF_8)));
+            Export export = new Export(0, List.of(new Range(0, from, logEnd, 0, logEnd)), files, null);
+            return CompletableFuture.completedFuture(new ExportTableResponse((short) 0, null, false, List.of(export)));
+        }
+    }
+}
