@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>schemas</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>iceberg</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.24.0</version><scope>test</scope></dependency>
   </dependencies>
 

@@ -11,25 +11,17 @@ import java.util.TreeSet;
 /** Runs Jazzer on one parser. A target has Jazzer's {@code fuzzerTestOneInput(byte[])}, and {@code seeds()} for a first corpus. */
 public final class Fuzz {
     /** By name, because Jazzer instruments only the classes that load after it has started. */
-    private static final Map<String, String> TARGETS = Map.of(
-            "requests",
-            "io.flotilla.fuzz.RequestFuzzer",
-            "generations",
-            "io.flotilla.fuzz.GenerationFuzzer",
-            "batches",
-            "io.flotilla.fuzz.BatchFuzzer",
-            "protobuf-schemas",
-            "io.flotilla.fuzz.ProtobufSchemaFuzzer",
-            "protobuf-payloads",
-            "io.flotilla.fuzz.ProtobufPayloadFuzzer",
-            "avro-json",
-            "io.flotilla.fuzz.AvroAndJsonFuzzer",
-            "sasl",
-            "io.flotilla.broker.security.authn.SaslFuzzer",
-            "peers",
-            "io.flotilla.broker.replica.PeerFrameFuzzer",
-            "properties",
-            "io.flotilla.broker.config.PropertiesFuzzer");
+    private static final Map<String, String> TARGETS = Map.ofEntries(
+            Map.entry("requests", "io.flotilla.fuzz.RequestFuzzer"),
+            Map.entry("generations", "io.flotilla.fuzz.GenerationFuzzer"),
+            Map.entry("batches", "io.flotilla.fuzz.BatchFuzzer"),
+            Map.entry("protobuf-schemas", "io.flotilla.fuzz.ProtobufSchemaFuzzer"),
+            Map.entry("protobuf-payloads", "io.flotilla.fuzz.ProtobufPayloadFuzzer"),
+            Map.entry("avro-json", "io.flotilla.fuzz.AvroAndJsonFuzzer"),
+            Map.entry("sasl", "io.flotilla.broker.security.authn.SaslFuzzer"),
+            Map.entry("peers", "io.flotilla.broker.replica.PeerFrameFuzzer"),
+            Map.entry("properties", "io.flotilla.broker.config.PropertiesFuzzer"),
+            Map.entry("rows", "io.flotilla.fuzz.RowFuzzer"));
 
     private Fuzz() {}
 

@@ -23,6 +23,7 @@ import org.apache.iceberg.parquet.ParquetValueReader;
 import org.apache.parquet.column.ColumnDescriptor;
 import org.apache.parquet.column.page.PageReadStore;
 import org.apache.parquet.column.page.PageReader;
+import org.apache.parquet.format.Util;
 import org.apache.parquet.format.converter.ParquetMetadataConverter;
 import org.apache.parquet.hadoop.ParquetFileWriter;
 import org.apache.parquet.hadoop.metadata.BlockMetaData;
@@ -86,8 +87,7 @@ public final class ParquetRows {
             throw new IOException("It is incomplete, encrypted, or not a Parquet file");
         }
         in.seek(length - TAIL_BYTES - footerBytes);
-        return new ParquetMetadataConverter()
-                .readParquetMetadata(new BufferedInputStream(in), ParquetMetadataConverter.NO_FILTER);
+        return new ParquetMetadataConverter().fromParquetMetadata(Util.readFileMetaData(new BufferedInputStream(in)));
     }
 
     private record RowGroup(Map<ColumnPath, PageReader> columns, long firstRow, long rows) implements PageReadStore {
