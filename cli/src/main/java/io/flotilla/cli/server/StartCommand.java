@@ -71,6 +71,7 @@ public final class StartCommand implements Callable<Integer> {
                 : BrokerConfig.loadInContainer(file, System.getenv(), overrides, containerData);
         Optional<ConsoleSettings> console = ConsoleSettings.of(config);
         startLog(config);
+        CompilerPriority.lower(Path.of("/proc/self"), Integer.getInteger("flotilla.compiler.nice", 0));
         Broker broker;
         try {
             broker = Broker.start(config);
