@@ -47,6 +47,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
@@ -65,8 +66,9 @@ import picocli.CommandLine.Spec;
         footer = {"", "Help for one: flotilla help COMMAND"},
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:done", "1:failed; the message says why", "2:wrong usage or configuration"},
-        versionProvider = Version.class,
-        subcommands = {
+        versionProvider = Version.class)
+public final class Flotilla implements Runnable, Environment {
+    private static final List<Class<?>> SUBCOMMANDS = List.of(
             StartCommand.class,
             ClusterCommand.class,
             BrokerCommand.class,
@@ -91,9 +93,12 @@ import picocli.CommandLine.Spec;
             DebugCommand.class,
             VersionCommand.class,
             WarmUpCommand.class,
-            CommandLine.HelpCommand.class
-        })
-public final class Flotilla implements Runnable, Environment {
+            CommandLine.HelpCommand.class);
+
+    /** The subcommands that describe the others. */
+    private static final List<Class<?>> NEED_WHOLE_TREE =
+            List.of(CompletionCommand.class, CommandLine.HelpCommand.class);
+
     private final Map<String, String> variables;
 
     @Spec
@@ -141,7 +146,7 @@ public final class Flotilla implements Runnable, Environment {
             boolean errIsTerminal,
             String... args) {
         Output output = new Output(out);
-        CommandLine command = commandLine(variables, in, output, err);
+        CommandLine command = commandLine(subcommandsFor(args), variables, in, output, err);
         command.setExecutionStrategy(parsed -> {
             // Help has colours, and no text of users.
             Integer helped = CommandLine.executeHelpRequest(parsed);
@@ -163,13 +168,29 @@ public final class Flotilla implements Runnable, Environment {
     /** Returns the tree of all commands on the class path, for documenting them. It has no input and discards its output. */
     public static CommandLine commandTree() {
         OutputStream nowhere = OutputStream.nullOutputStream();
-        return commandLine(Map.of(), InputStream.nullInputStream(), new Output(nowhere), nowhere);
+        return commandLine(SUBCOMMANDS, Map.of(), InputStream.nullInputStream(), new Output(nowhere), nowhere);
     }
 
-    /** Builds the tree of all commands. */
-    static CommandLine commandLine(Map<String, String> variables, InputStream in, Output output, OutputStream err) {
-        CommandLine command = new CommandLine(new Flotilla(variables), new Commands(in, output))
-                .setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
+    /** Only the subcommand that the arguments name, if they do: building all takes longer than a broker needs to start. */
+    private static List<Class<?>> subcommandsFor(String... args) {
+        for (Class<?> type : SUBCOMMANDS) {
+            if (args.length > 0 && type.getAnnotation(Command.class).name().equals(args[0])) {
+                return NEED_WHOLE_TREE.contains(type) ? SUBCOMMANDS : List.of(type);
+            }
+        }
+        return SUBCOMMANDS;
+    }
+
+    private static CommandLine commandLine(
+            List<Class<?>> subcommands,
+            Map<String, String> variables,
+            InputStream in,
+            Output output,
+            OutputStream err) {
+        CommandLine command = new CommandLine(new Flotilla(variables), new Commands(in, output));
+        // Settings reach only the subcommands that are there already.
+        subcommands.forEach(command::addSubcommand);
+        command.setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
                 .registerConverter(ProduceCommand.Acks.class, ProduceCommand.Acks::of)
                 .registerConverter(PartitionName.class, PartitionName::of)
