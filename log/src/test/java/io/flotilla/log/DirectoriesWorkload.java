@@ -46,6 +46,7 @@ final class DirectoriesWorkload {
     private final List<Member> members = new ArrayList<>();
     private final LogConfig config;
     private final long redoBytes;
+    private final int formatVersion;
     private long now = 1_000_000;
     private int term;
     private boolean isShort;
@@ -58,6 +59,7 @@ final class DirectoriesWorkload {
         config = new LogConfig(
                 any.segmentBytes(), any.segmentMs(), any.indexIntervalBytes(), 0, false, 60_000, 100, any.cacheBytes());
         redoBytes = drawn.redoBytes;
+        formatVersion = seed % 2 == 0 ? 4 : 5;
         for (int i = 0; i < LOGS; i++) {
             members.add(new Member(new LogId("topic", new UUID(7, 8), i)));
         }
@@ -69,13 +71,17 @@ final class DirectoriesWorkload {
             directories[i] = LogDirectory.open(
                     disk,
                     Path.of("/data" + i),
-                    new MetaProperties("cluster", 1, new UUID(1, i)),
+                    new MetaProperties("cluster", 1, new UUID(1, i), formatVersion),
                     tasks.background,
                     tasks.background,
                     UnpooledByteBufAllocator.DEFAULT,
                     () -> 0,
                     LogRules.LOG);
             directories[i].setRedoBytes(redoBytes);
+            if (random.nextBoolean()) {
+                // Any other work may overlap with a stop.
+                directories[i].prepareToClose();
+            }
         }
     }
 
@@ -273,9 +279,17 @@ final class DirectoriesWorkload {
         }
 
         private void open() throws IOException {
-            OpenResult result = insist(() -> home.logs().open(id, MEMBERS, config, now, Losses.FETCHED));
+            // A log that exists must find its own configuration.
+            byte[] offered = home.logs().contains(id) ? new byte[0] : MEMBERS;
+            OpenResult result = insist(() -> home.logs().openUnsynced(id, offered, config, now, Losses.FETCHED));
             assertThat(result).isInstanceOf(OpenResult.Opened.class);
-            log = ((OpenResult.Opened) result).log();
+            OpenResult.Opened opened = (OpenResult.Opened) result;
+            if (opened.report().created()) {
+                await(home.logs().syncNames(tasks.loop));
+                assertThat(home.failure()).isNull();
+            }
+            log = opened.log();
+            assertThat(log.configurations().get(0).bytes()).isNotEmpty();
             cut = true;
             log.start(tasks.loop, new LogListener() {
                 @Override

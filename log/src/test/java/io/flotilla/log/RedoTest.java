@@ -229,6 +229,18 @@ class RedoTest {
     }
 
     @Test
+    void aLogThatIsReplacedDuringAStopIsNotFilledFromItsPredecessor() throws IOException {
+        fixture.open();
+        append(3, 1);
+        fixture.directory.prepareToClose();
+        fixture.await(fixture.log.close());
+        fixture.directory.logs().setAside(LogFixture.ID, "replaced");
+        fixture.directory.logs().open(LogFixture.ID, new byte[] {42}, LogFixture.SMALL, 0, Losses.FETCHED);
+        losePower();
+        assertThat(fixture.log.lastIndex()).isZero();
+    }
+
+    @Test
     void lapsFollowEachOtherWithoutLoss() throws IOException {
         fixture.config = LogConfig.DEFAULT;
         fixture.redoBytes = 8192;

@@ -165,13 +165,21 @@ public final class ReplicaOpener {
                                 shard.loop(),
                                 owner)
                         .run())
-                .thenApplyAsync(
+                .thenComposeAsync(
                         opened -> {
                             progress.recovered(opened.report());
-                            return join(id, logId, directory, shard, opened.log(), terms, config, listeners);
+                            return whenDurable(opened, directory, shard.loop())
+                                    .thenApply(nothing ->
+                                            join(id, logId, directory, shard, opened.log(), terms, config, listeners));
                         },
                         queue.resultsTo(shard.loop()))
                 .whenComplete((replica, failure) -> progress.end());
+    }
+
+    /** A replica must not vote or acknowledge while a power loss can still remove its directory. */
+    private static CompletableFuture<Void> whenDurable(
+            OpenResult.Opened opened, LogDirectory directory, Executor loop) {
+        return opened.report().created() ? directory.logs().syncNames(loop) : CompletableFuture.completedFuture(null);
     }
 
     /** What a topic's configuration means for the log of one partition. */
@@ -237,7 +245,7 @@ public final class ReplicaOpener {
             // before anybody goes by it.
             return directory.logs().openChecked(logId, members, logConfig, now);
         }
-        return directory.logs().open(logId, members, logConfig, now, losses);
+        return directory.logs().openUnsynced(logId, members, logConfig, now, losses);
     }
 
     private Replica join(

@@ -13,6 +13,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.replica.upkeep.Duty;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Remains;
 import java.util.Collection;
@@ -240,6 +241,7 @@ public final class Replicas {
     /** Closes all replicas and completes once their logs are closed. On the loop. */
     public CompletableFuture<Void> close() {
         applier.cancel();
+        directories.opened().forEach(LogDirectory::prepareToClose);
         return slots.closeAll();
     }
 }

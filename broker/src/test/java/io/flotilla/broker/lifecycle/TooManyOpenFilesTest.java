@@ -6,7 +6,9 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.RecoveryFixture;
 import io.flotilla.broker.replica.produce.ProduceResult;
+import io.flotilla.log.fs.TooManyOpenFilesException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
+import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.frame.ErrorCode;
@@ -47,6 +49,26 @@ class TooManyOpenFilesTest extends RecoveryFixture {
             assertUnharmed(follower);
             assertAllHave(records);
         }
+    }
+
+    @Test
+    void aNewReplicaJoinsItsGroupOnlyOnceItsDirectoryIsDurable() {
+        cluster.broker(3).holdDisk();
+        cluster.createTopic("new", 1);
+        cluster.broker(3).releaseDisk((operation, path) -> {
+            if (operation == Operation.SYNC_DIRECTORY && path.equals(Path.of("/data"))) {
+                throw new TooManyOpenFilesException(path, null);
+            }
+        });
+        cluster.loop.advance(5_000);
+        boolean hasJoined = cluster.replica("new", 3) != null;
+        boolean hasDirectory = cluster.broker(3).files.exists(Path.of("/data/new-0"));
+
+        cluster.broker(3).openFreely();
+
+        assertThat(hasDirectory).isTrue();
+        assertThat(hasJoined).isFalse();
+        cluster.await(() -> cluster.replica("new", 3) != null);
     }
 
     @Test

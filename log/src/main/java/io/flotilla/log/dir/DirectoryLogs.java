@@ -1,6 +1,7 @@
 package io.flotilla.log.dir;
 
 import io.flotilla.log.PacedRemovals;
+import io.flotilla.log.dir.OpenLogs.Mode;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.meta.HardState;
@@ -18,9 +19,10 @@ import io.flotilla.log.snapshot.Snapshot;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,7 @@ public final class DirectoryLogs {
     private final StopNote stop;
     private final DirectoryRedo redo;
     private final PacedRemovals removals;
+    private final NewLogNames newNames;
 
     DirectoryLogs(
             LogDirectory directory,
@@ -47,13 +50,15 @@ public final class DirectoryLogs {
             OpenLogs open,
             StopNote stop,
             DirectoryRedo redo,
-            PacedRemovals removals) {
+            PacedRemovals removals,
+            NewLogNames newNames) {
         this.directory = directory;
         this.inventory = inventory;
         this.open = open;
         this.stop = stop;
         this.redo = redo;
         this.removals = removals;
+        this.newNames = newNames;
     }
 
     /** Lists the logs, sorted by name. Does not block. */
@@ -90,18 +95,29 @@ public final class DirectoryLogs {
      */
     public OpenResult open(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs, Losses losses)
             throws IOException {
-        return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, losses, false), nowMs);
+        return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, losses, Mode.PLAIN), nowMs);
+    }
+
+    /**
+     * Like {@link #open}, for callers with many logs. A log that this call creates survives a power loss only after {@link #syncNames},
+     * so its replica must neither vote nor append before.
+     */
+    public OpenResult openUnsynced(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs, Losses losses)
+            throws IOException {
+        return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, losses, Mode.UNSYNCED), nowMs);
     }
 
     /** Opens a log that has no other replica. Checks the whole log first, not only the part after its newest snapshot. */
     public OpenResult openChecked(LogId id, byte[] initialConfiguration, LogConfig config, long nowMs)
             throws IOException {
-        return open(new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, Losses.REFUSED, true), nowMs);
+        return open(
+                new OpenLogs.Request(filesOf(id), id, initialConfiguration, config, Losses.REFUSED, Mode.CHECKED),
+                nowMs);
     }
 
     private OpenResult open(OpenLogs.Request request, long nowMs) throws IOException {
         LogId id = request.id();
-        open.requireClosed(id);
+        beforeChange(id);
         reserve(id);
         OpenResult result = open.open(request, requireJournal(), stop.last(id), nowMs);
         if (result instanceof OpenResult.Opened) {
@@ -111,10 +127,20 @@ public final class DirectoryLogs {
         return result;
     }
 
+    /**
+     * Makes the names of the logs that {@link #openUnsynced} has created durable. Calls in one turn of a loop share a sync. Does not block.
+     *
+     * @return completes on the loop, also if the directory has failed: then it takes neither votes nor appends
+     */
+    public CompletableFuture<Void> syncNames(Executor loop) {
+        return newNames.sync(loop);
+    }
+
     /** Creates a log that begins with a snapshot, without opening it. Does nothing if a log of that name is here, or this log was lost. */
     public void create(LogId id, Snapshot first) throws IOException {
         if (mayCreate(id)) {
-            open.createFiles(id, filesOf(id), first, EnumSet.noneOf(LogFlag.class), requireJournal());
+            open.createFiles(
+                    id, requireJournal(), () -> filesOf(id).create(first.index(), first.encode(), first.endOffset()));
             inventory.add(id);
         }
     }
@@ -133,7 +159,7 @@ public final class DirectoryLogs {
     }
 
     private boolean mayCreate(LogId id) throws IOException {
-        open.requireClosed(id);
+        beforeChange(id);
         reserve(id);
         return !hasLost(id) && !directory.files().exists(filesOf(id).directory());
     }
@@ -144,7 +170,7 @@ public final class DirectoryLogs {
      * @param batches committed batches from another replica, starting with the spot's; the caller keeps ownership
      */
     public RepairResult repair(LogId id, DamagedSpot spot, ByteBuf batches) throws IOException {
-        open.requireClosed(id);
+        beforeChange(id);
         return open.repair(filesOf(id), spot, batches);
     }
 
@@ -161,7 +187,7 @@ public final class DirectoryLogs {
 
     /** With {@code keepsFiles}, only sets the files aside, because they hold unreadable data. */
     void delete(LogId id, boolean keepsFiles) throws IOException {
-        open.requireClosed(id);
+        beforeChange(id);
         LogFiles logFiles = filesOf(id);
         if (isForeign(id)) {
             LOG.warn("Not deleting {}: the directory belongs to another topic", logFiles.directory());
@@ -189,7 +215,7 @@ public final class DirectoryLogs {
      * @return the log's new path
      */
     public Path setAside(LogId id, String why) throws IOException {
-        open.requireClosed(id);
+        beforeChange(id);
         if (isForeign(id)) {
             throw new IOException(filesOf(id).directory() + " belongs to another topic");
         }
@@ -207,7 +233,7 @@ public final class DirectoryLogs {
 
     /** Records durably that a closed log's replica may have lost votes and entries ({@link io.flotilla.log.LogFlags#isForgetful}). */
     public void setForgetful(LogId id) throws IOException {
-        open.requireClosed(id);
+        beforeChange(id);
         filesOf(id).setForgetful();
     }
 
@@ -260,13 +286,19 @@ public final class DirectoryLogs {
         } else if (inventory.contains(id) || !directory.files().exists(path)) {
             return false;
         }
-        LogId owner = PartitionMetadata.find(directory.files(), path);
-        return owner != null && !owner.topicId().equals(id.topicId());
+        PartitionMetadata owner = PartitionMetadata.find(directory.files(), path);
+        return owner != null && !owner.id().topicId().equals(id.topicId());
     }
 
     /** Registers a log that has moved into this directory. */
     void admit(LogId id) {
         inventory.add(id);
+    }
+
+    /** Only a closed log may be changed here, and a replay of the redo journal must not undo the change. */
+    private void beforeChange(LogId id) throws IOException {
+        open.requireClosed(id);
+        redo.barClosed();
     }
 
     private LogFiles filesOf(LogId id) {

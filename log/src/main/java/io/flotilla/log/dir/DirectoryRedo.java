@@ -100,9 +100,22 @@ final class DirectoryRedo {
      * @throws ShortageException when there is no room to say so: to be called again
      */
     void forget(GroupId group) throws IOException {
+        bar(journal -> journal.bar(group));
+    }
+
+    /** See {@link RedoJournal#barClosed}. */
+    void barClosed() throws IOException {
+        bar(RedoJournal::barClosed);
+    }
+
+    private interface Barrier {
+        void writeTo(RedoJournal journal) throws IOException;
+    }
+
+    private void bar(Barrier barrier) throws IOException {
         try {
-            if (flusher.failure() == null) {
-                flusher.redo().bar(group);
+            if (flusher.failure() == null && flusher.redo() != null) {
+                barrier.writeTo(flusher.redo());
             }
         } catch (ShortageException e) {
             throw e;

@@ -63,6 +63,7 @@ public final class LogDirectory {
     private final DirectoryIdentity identity;
     private final DirectoryNotes notes;
     private final DirectorySync names;
+    private final NewLogNames newNames;
     private final PacedRemovals removals;
     private LogInventory inventory;
     private StopNote stop;
@@ -91,6 +92,7 @@ public final class LogDirectory {
         this.open = new OpenLogs(this.files, flusher, blocking, allocator, rules, removals, identity::formatVersion);
         this.space = new SpaceWatch(path, flusher);
         this.names = new DirectorySync(this.files, path);
+        this.newNames = new NewLogNames(names, flusher);
     }
 
     /**
@@ -141,7 +143,7 @@ public final class LogDirectory {
         boolean used = identity.check(expected);
         stop = new StopNote(files, path);
         inventory = new LogInventory(files, path, removals);
-        logs = new DirectoryLogs(this, inventory, open, stop, redo, removals);
+        logs = new DirectoryLogs(this, inventory, open, stop, redo, removals, newNames);
         try {
             begin(expected);
         } catch (NoSpaceException e) {
@@ -352,6 +354,7 @@ public final class LogDirectory {
     private void fenced(LogFailure failure) {
         noteFailure(failure);
         open.fence(failure);
+        newNames.abandon(failure);
     }
 
     private void noteFailure(LogFailure failure) {
@@ -381,11 +384,23 @@ public final class LogDirectory {
         }
     }
 
+    /** Announces that all logs are about to close, so that they share their syncs of the redo journal. Does not block. */
+    public void prepareToClose() {
+        if (flusher.redo() != null) {
+            flusher.redo().prepareToClose();
+        }
+    }
+
     /** Closes the journal and frees the lock, after all logs were closed. Does not block; completes on any thread. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> closed = journal == null ? CompletableFuture.completedFuture(null) : journal.close();
         return closed.handle((done, failure) -> {
-            if (journal != null && failure == null && flusher.failure() == null && open.areClosedCleanly()) {
+            boolean isBarred = barClosedLogs();
+            if (isBarred
+                    && journal != null
+                    && failure == null
+                    && flusher.failure() == null
+                    && open.areClosedCleanly()) {
                 stop.clean();
             } else if (failure() != null) {
                 noteFailure(failure());
@@ -393,6 +408,16 @@ public final class LogDirectory {
             freeLock();
             return null;
         });
+    }
+
+    private boolean barClosedLogs() {
+        try {
+            redo.barClosed();
+            return true;
+        } catch (IOException e) {
+            LOG.warn("Cannot write the redo journal of {}, so the next start replays it: {}", path, e.toString());
+            return false;
+        }
     }
 
     private void freeLock() {

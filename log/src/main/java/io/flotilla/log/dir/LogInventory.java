@@ -67,7 +67,7 @@ final class LogInventory {
 
     private void note(String name, Path entry) throws IOException {
         try {
-            LogId id = PartitionMetadata.read(files, entry);
+            LogId id = PartitionMetadata.read(files, entry).id();
             if (id.directoryName().equals(name)) {
                 logs.put(name, id);
                 return;

@@ -100,7 +100,8 @@ public final class LogMove {
         cancel();
         to.logs().reserve(id);
         targetFiles.createDirectories(future);
-        PartitionMetadata.write(targetFiles, future, id);
+        PartitionMetadata original = PartitionMetadata.find(sourceFiles, source);
+        new PartitionMetadata(id, original == null ? null : original.configuration()).write(targetFiles, future);
     }
 
     private static void removeNote(FileSystem files, Path note) throws IOException {

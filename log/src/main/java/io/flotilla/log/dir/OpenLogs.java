@@ -125,15 +125,15 @@ final class OpenLogs {
      * What it takes to open a log.
      *
      * @param losses what is done about entries that are lost
-     * @param isCheckedInFull whether all of the log is checked, not only what came after its newest snapshot
      */
-    record Request(
-            LogFiles files,
-            LogId id,
-            byte[] initialConfiguration,
-            LogConfig config,
-            Losses losses,
-            boolean isCheckedInFull) {}
+    record Request(LogFiles files, LogId id, byte[] initialConfiguration, LogConfig config, Losses losses, Mode mode) {}
+
+    /** The method of {@link DirectoryLogs} that a request comes from. */
+    enum Mode {
+        PLAIN,
+        CHECKED,
+        UNSYNCED
+    }
 
     /**
      * Opens a log that must not be open, creating it when absent. What cannot be read of it concerns the log alone, as long as the disk
@@ -202,7 +202,8 @@ final class OpenLogs {
             }
             return create(request, journal, lost && request.losses() != Losses.REFUSED);
         }
-        LogId owner = PartitionMetadata.find(files, directory);
+        PartitionMetadata metadata = PartitionMetadata.find(files, directory);
+        LogId owner = metadata == null ? null : metadata.id();
         if (owner == null && (request.losses() == Losses.ACCEPTED || isKnown(id, journal))) {
             restoreOwner(request);
         } else if (!id.equals(owner)) {
@@ -214,6 +215,7 @@ final class OpenLogs {
         long insistOn = request.losses() == Losses.ACCEPTED ? 0 : commitMark;
         return recover(
                 request,
+                metadata == null ? null : metadata.configuration(),
                 new Recovery(
                         patched,
                         request.files(),
@@ -263,15 +265,16 @@ final class OpenLogs {
         if (request.config().writeCaching()) {
             flags.add(LogFlag.WRITE_CACHING);
         }
-        createFiles(request.id(), request.files(), empty, flags, journal);
+        createFiles(request.id(), journal, () -> {
+            request.files().buildEmpty(request.initialConfiguration(), flags, formatVersion.getAsInt());
+            if (request.mode() == Mode.UNSYNCED) {
+                request.files().publishUnsynced();
+            } else {
+                request.files().publish();
+            }
+        });
         return opened(
                 request, journal, new LogState(empty), flags, PurgeMarks.NONE, new RecoveryReport(true, 0, 0, ""));
-    }
-
-    /** Creates the files of a log that consists of a snapshot. */
-    void createFiles(LogId id, LogFiles log, Snapshot first, Set<LogFlag> flags, HardStateJournal journal)
-            throws IOException {
-        createFiles(id, journal, () -> log.create(first.index(), first.encode(), first.endOffset(), flags));
     }
 
     /** Gives a new log its name on the disk. */
@@ -296,11 +299,12 @@ final class OpenLogs {
         return cause;
     }
 
-    private OpenResult recover(Request request, Recovery recovery, HardStateJournal journal) throws IOException {
+    private OpenResult recover(Request request, byte[] storedConfiguration, Recovery recovery, HardStateJournal journal)
+            throws IOException {
         String name = request.id().directoryName();
         boolean isFirstAttempt = unsynced.add(name);
-        Recovery.Outcome outcome =
-                recovery.run(request.initialConfiguration(), request.isCheckedInFull(), isFirstAttempt);
+        Recovery.Outcome outcome = recovery.run(
+                storedConfiguration, request.initialConfiguration(), request.mode() == Mode.CHECKED, isFirstAttempt);
         if (outcome instanceof Recovery.Outcome.Damaged damaged) {
             LOG.error("Log {} is corrupt: {}", name, damaged.damage());
             return new OpenResult.Damaged(damaged.damage(), damaged.spot(), damaged.remains());
@@ -320,8 +324,8 @@ final class OpenLogs {
                 request,
                 journal,
                 recovered.state(),
-                request.files().flags(),
-                readPurgeMarks(request),
+                LogFiles.flags(recovered.names()),
+                recovered.names().contains(PurgeMarksFile.NAME) ? readPurgeMarks(request) : PurgeMarks.NONE,
                 new RecoveryReport(false, recovered.scannedBytes(), recovered.cutBytes(), recovered.notes()));
     }
 

@@ -4,10 +4,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * A disk that keeps files open which are read again and again ({@link FileSystem.Access#READ_SHARED}), up to a number; past
@@ -18,6 +19,9 @@ public final class OpenFiles extends WrappedFileSystem implements Closeable {
     private final int most;
     /** The one used longest ago comes first. */
     private final Map<Path, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
+    /** The keys of {@link #kept} by their text, in which the files of a directory are neighbours. */
+    private final NavigableMap<String, Path> sorted = new TreeMap<>();
+
     /** Counts changes of names, so that a file opened meanwhile is not taken for what has its name now. */
     private long changes;
 
@@ -69,16 +73,17 @@ public final class OpenFiles extends WrappedFileSystem implements Closeable {
         List<Kept> unused = new ArrayList<>(1);
         if (changes == seen && !closed && kept.putIfAbsent(file, opened) == null) {
             opened.isKept = true;
+            sorted.put(file.toString(), file);
             if (kept.size() > most) {
-                Iterator<Kept> eldest = kept.values().iterator();
-                letGo(eldest.next(), unused);
-                eldest.remove();
+                letGo(kept.keySet().iterator().next(), unused);
             }
         }
         return unused;
     }
 
-    private static void letGo(Kept file, List<Kept> unused) {
+    private void letGo(Path path, List<Kept> unused) {
+        sorted.remove(path.toString());
+        Kept file = kept.remove(path);
         file.isKept = false;
         if (file.users == 0) {
             unused.add(file);
@@ -90,11 +95,11 @@ public final class OpenFiles extends WrappedFileSystem implements Closeable {
         List<Kept> unused = new ArrayList<>(0);
         synchronized (this) {
             changes++;
-            for (Iterator<Map.Entry<Path, Kept>> each = kept.entrySet().iterator(); each.hasNext(); ) {
-                Map.Entry<Path, Kept> entry = each.next();
-                if (entry.getKey().startsWith(path)) {
-                    letGo(entry.getValue(), unused);
-                    each.remove();
+            String prefix = path.toString();
+            for (Path file : List.copyOf(
+                    sorted.subMap(prefix, prefix + Character.MAX_VALUE).values())) {
+                if (file.startsWith(path)) {
+                    letGo(file, unused);
                 }
             }
         }
@@ -123,8 +128,7 @@ public final class OpenFiles extends WrappedFileSystem implements Closeable {
         List<Kept> unused = new ArrayList<>();
         synchronized (this) {
             closed = true;
-            kept.values().forEach(file -> letGo(file, unused));
-            kept.clear();
+            List.copyOf(kept.keySet()).forEach(file -> letGo(file, unused));
         }
         closeAll(unused);
     }

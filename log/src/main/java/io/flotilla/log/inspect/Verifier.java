@@ -178,7 +178,7 @@ public final class Verifier {
         partitions++;
         long commitMark = 0;
         try {
-            LogId id = PartitionMetadata.read(files, directory);
+            LogId id = PartitionMetadata.read(files, directory).id();
             commitMark = commitMarks.getOrDefault(id.group(), 0L);
             if (!id.directoryName().equals(directory.getFileName().toString())) {
                 damage(directory.resolve(PartitionMetadata.FILE), 0, "says that the directory belongs to " + id);

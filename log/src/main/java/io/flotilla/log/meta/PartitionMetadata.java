@@ -8,24 +8,52 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which partition a directory holds: the file {@code partition.metadata}, in Kafka's format of version 0 with two lines more,
  * because a directory's name can be cut short and the file's content cannot.
+ *
+ * <p>It may also hold the configuration that the log began with. An empty log knows nothing else, so it then needs no snapshot file.
  */
+@NullMarked
 public final class PartitionMetadata {
     /** Name of the file. */
     public static final String FILE = "partition.metadata";
 
-    private PartitionMetadata() {}
+    /** The first format version whose brokers read the {@link #configuration}. */
+    public static final int CONFIGURATION_SINCE_FORMAT = 5;
+
+    private static final String CONFIGURATION = "configuration";
+    private static final String CONFIGURATION_CRC = "configuration_crc";
+
+    private final LogId id;
+    private final byte @Nullable [] configuration;
+
+    public PartitionMetadata(LogId id, byte @Nullable [] configuration) {
+        this.id = id;
+        this.configuration = configuration;
+    }
+
+    public LogId id() {
+        return id;
+    }
+
+    /** The group's configuration before the log's first entry, or null if the log began with a snapshot file. */
+    public byte @Nullable [] configuration() {
+        return configuration;
+    }
 
     /**
      * Reads the file of a partition's directory.
      *
      * @throws IOException when it is absent or not understood
      */
-    public static LogId read(FileSystem files, Path directory) throws IOException {
+    public static PartitionMetadata read(FileSystem files, Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         try {
             return parse(SmallFiles.readText(files, file));
@@ -34,8 +62,8 @@ public final class PartitionMetadata {
         }
     }
 
-    /** Whose log a directory holds, or null where the file is missing or damaged. */
-    public static LogId find(FileSystem files, Path directory) throws IOException {
+    /** Like {@link #read}, but returns null if the file is missing or corrupt. */
+    public static @Nullable PartitionMetadata find(FileSystem files, Path directory) throws IOException {
         try {
             return read(files, directory);
         } catch (ShortageException e) {
@@ -47,26 +75,45 @@ public final class PartitionMetadata {
 
     /** Writes the file of a directory that has lost it, durably. */
     public static void restore(FileSystem files, Path directory, LogId id) throws IOException {
-        SmallFiles.replace(files, directory.resolve(FILE), content(id));
+        SmallFiles.replace(files, directory.resolve(FILE), new PartitionMetadata(id, null).content());
     }
 
-    private static LogId parse(String text) {
+    private static PartitionMetadata parse(String text) {
         Map<String, String> values = PropertyLines.parse(text, ":");
-        return new LogId(
+        LogId id = new LogId(
                 PropertyLines.required(values, "topic"),
                 Ids.parse(PropertyLines.required(values, "topic_id")),
                 Integer.parseInt(PropertyLines.required(values, "partition")));
+        if (!values.containsKey(CONFIGURATION) && !values.containsKey(CONFIGURATION_CRC)) {
+            return new PartitionMetadata(id, null);
+        }
+        byte[] configuration = HexFormat.of().parseHex(values.getOrDefault(CONFIGURATION, ""));
+        if (!checksum(configuration).equals(values.get(CONFIGURATION_CRC))) {
+            throw new IllegalArgumentException("the configuration does not match its CRC");
+        }
+        return new PartitionMetadata(id, configuration);
     }
 
-    /** Writes the file of a new directory; its name is not synced. */
-    public static void write(FileSystem files, Path directory, LogId id) throws IOException {
-        SmallFiles.write(files, directory.resolve(FILE), content(id));
+    /** Writes and syncs the file of a new directory; its name is not synced. */
+    public void write(FileSystem files, Path directory) throws IOException {
+        SmallFiles.write(files, directory.resolve(FILE), content());
     }
 
-    /** What stands in the file of a log. */
-    public static ByteBuffer content(LogId id) {
-        String text = "version: 0\ntopic_id: " + Ids.format(id.topicId()) + "\ntopic: " + id.topic() + "\npartition: "
-                + id.partition() + "\n";
+    /** The bytes of the file. */
+    public ByteBuffer content() {
+        String text = "version: 0\ntopic_id: " + Ids.format(id.topicId()) + "\ntopic: " + id.topic() + "\n";
+        if (configuration != null) {
+            // Before a required line, so that a truncated file cannot pass for one without a configuration.
+            text += CONFIGURATION + ": " + HexFormat.of().formatHex(configuration) + "\n" + CONFIGURATION_CRC + ": "
+                    + checksum(configuration) + "\n";
+        }
+        text += "partition: " + id.partition() + "\n";
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String checksum(byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 }

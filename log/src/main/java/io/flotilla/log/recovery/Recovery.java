@@ -31,8 +31,9 @@ import java.util.List;
 public final class Recovery {
     /** How it ended. */
     public sealed interface Outcome {
-        /** The log's state; everything in it is durable. */
-        record Recovered(LogState state, long scannedBytes, long cutBytes, String notes) implements Outcome {}
+        /** The log's state, all of it durable, and the names of its files. */
+        record Recovered(LogState state, List<String> names, long scannedBytes, long cutBytes, String notes)
+                implements Outcome {}
 
         /**
          * The files cannot be trusted; nothing but index and abort files was changed.
@@ -101,17 +102,19 @@ public final class Recovery {
     /**
      * Recovers the log.
      *
-     * @param initialConfiguration the group's, used only if no snapshot can be read, or all of the log is checked
+     * @param storedConfiguration the one in {@code partition.metadata}, which stands for the snapshot of the empty log; or null
+     * @param initialConfiguration the group's, used only if none is stored, and no snapshot can be read or all of the log is checked
      * @param isCheckedInFull whether all of the log is checked, not only what came after its newest snapshot
      * @param isFirstAttempt whether nothing has touched the files since the last stop
      */
-    public Outcome run(byte[] initialConfiguration, boolean isCheckedInFull, boolean isFirstAttempt)
+    public Outcome run(
+            byte[] storedConfiguration, byte[] initialConfiguration, boolean isCheckedInFull, boolean isFirstAttempt)
             throws IOException {
         isSynced = isFirstAttempt && lastStop == LastStop.CLEAN;
         names = logFiles.names();
         present = SegmentFiles.numbers(names, SegmentFiles.LOG);
         start = new SnapshotRecovery(files, logFiles, names, commitMark, nowMs, losses, aborts, indexes);
-        Outcome damaged = start.run(initialConfiguration, isCheckedInFull);
+        Outcome damaged = start.run(storedConfiguration, initialConfiguration, isCheckedInFull);
         if (damaged != null) {
             return damaged;
         }
@@ -236,8 +239,9 @@ public final class Recovery {
             // What a killed process wrote may stand in the system's cache only.
             last.sync();
             tidyUp();
+            names = logFiles.names();
         }
-        return new Outcome.Recovered(state, scanned, cut, String.join("; ", notes));
+        return new Outcome.Recovered(state, names, scanned, cut, String.join("; ", notes));
     }
 
     /** A clean stop has synced everything, so only what recovery changes would need a sync. */

@@ -3,6 +3,7 @@ package io.flotilla.log.recovery;
 import io.flotilla.log.compact.CompactedScan;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.index.SegmentIndex;
 import io.flotilla.log.inspect.LogEnd;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedLogException;
@@ -86,8 +87,14 @@ final class SnapshotRecovery {
 
     /** Returns the corruption that keeps the log from opening, or null if the replay can begin at {@link #state}. */
     @Nullable
-    Outcome run(byte[] initialConfiguration, boolean isCheckedInFull) throws IOException {
-        List<Snapshot> snapshots = snapshots(initialConfiguration, isCheckedInFull);
+    Outcome run(byte @Nullable [] storedConfiguration, byte[] initialConfiguration, boolean isCheckedInFull)
+            throws IOException {
+        List<Snapshot> snapshots =
+                snapshots(storedConfiguration == null ? initialConfiguration : storedConfiguration, isCheckedInFull);
+        if (snapshots.isEmpty() && present.isEmpty() && notes.isEmpty() && storedConfiguration != null) {
+            // The log has lost its first segment, which other replicas can restore.
+            snapshots = List.of(Snapshots.empty(storedConfiguration));
+        }
         isFromOlderSnapshot = !notes.isEmpty();
         if (snapshots.isEmpty()) {
             String reason = "no snapshot can be read, and the log does not begin at offset 0";
@@ -195,6 +202,11 @@ final class SnapshotRecovery {
             Segment segment = state.segments().get(i);
             Path file = SegmentFiles.log(directory, segment.baseOffset());
             boolean last = segment == state.active();
+            if (last && segment.size() == 0 && notes.isEmpty() && present.contains(segment.baseOffset())) {
+                // The snapshot covers none of this file, so the replay checks all of it.
+                segment.restoreIndex(new SegmentIndex(segment.baseOffset()), nowMs);
+                continue;
+            }
             try (FileHandle handle = files.open(file, FileSystem.Access.READ)) {
                 long size = handle.size();
                 if (size < segment.size() || (size > segment.size() && !last)) {

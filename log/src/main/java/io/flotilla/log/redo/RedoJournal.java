@@ -49,6 +49,8 @@ public final class RedoJournal {
     /** Logs asked to settle at each frame. */
     private static final int SETTLED_AT_A_TIME = 2;
 
+    private static final int MAX_BARRIERS_PER_FRAME = 512;
+
     /** One of the two files, and what depends on it. */
     private static final class Lap {
         private FileHandle handle;
@@ -77,8 +79,13 @@ public final class RedoJournal {
     private final RedoFrame barrier = new RedoFrame();
     private final Deque<Debtor> toBeAsked = new ArrayDeque<>();
 
-    /** Groups whose threads are inside {@link #bar}. They share a frame, for a broker that stops closes thousands of logs. */
+    /** Groups whose threads are inside {@link #bar}. They share a frame. */
     private final Queue<GroupId> awaitingBar = new ConcurrentLinkedQueue<>();
+
+    /** Groups whose logs have closed since {@link #prepareToClose}, and still need their barrier. */
+    private final Queue<GroupId> closedGroups = new ConcurrentLinkedQueue<>();
+
+    private volatile boolean closing;
 
     private long lap;
     private volatile long lapBytes = DEFAULT_BYTES / LAPS;
@@ -268,6 +275,41 @@ public final class RedoJournal {
         } finally {
             awaitingBar.remove(group);
             writing.unlock();
+        }
+    }
+
+    /** All logs are about to close, so their barriers wait for {@link #barClosed}. Does not block. */
+    public void prepareToClose() {
+        closing = true;
+    }
+
+    /** Like {@link #bar}, for a log that closes. The barrier may wait, because replaying an unchanged log's entries does no harm. */
+    public void barOnClose(GroupId group) throws IOException {
+        if (closing) {
+            closedGroups.add(group);
+        } else {
+            bar(group);
+        }
+    }
+
+    /**
+     * Writes the barriers that {@link #barOnClose} has put off. This must precede any change to a closed log.
+     *
+     * @throws ShortageException as for {@link #commit}
+     */
+    public void barClosed() throws IOException {
+        while (!closedGroups.isEmpty()) {
+            writing.lock();
+            try {
+                List<GroupId> oldest =
+                        closedGroups.stream().limit(MAX_BARRIERS_PER_FRAME).toList();
+                if (oldest.stream().anyMatch(this::hasEntries)) {
+                    barAll(oldest);
+                }
+                oldest.forEach(closedGroups::remove);
+            } finally {
+                writing.unlock();
+            }
         }
     }
 

@@ -222,11 +222,35 @@ public final class LogFiles {
      * of the new directory, and shares that of the directory above: a log that is not whole has its final name never.
      *
      * @param segment base offset of the empty segment to begin with
-     * @param flags those that are set from the beginning
      */
-    public void create(long snapshotIndex, byte[] snapshot, long segment, Set<LogFlag> flags) throws IOException {
-        beginCreate(segment, flags);
+    public void create(long snapshotIndex, byte[] snapshot, long segment) throws IOException {
+        beginCreate(segment, EnumSet.noneOf(LogFlag.class));
         finishCreate(snapshotIndex, snapshot);
+    }
+
+    /**
+     * Builds an empty log under a temporary name, for {@link #publish} or {@link #publishUnsynced}.
+     *
+     * @param formatVersion the newest format that files may be written in
+     */
+    public void buildEmpty(byte[] configuration, Set<LogFlag> flags, int formatVersion) throws IOException {
+        Path built = beginCreate(0, flags);
+        if (formatVersion >= PartitionMetadata.CONFIGURATION_SINCE_FORMAT) {
+            new PartitionMetadata(id, configuration).write(files, built);
+        } else {
+            writeWithSnapshot(built, 0, Snapshots.empty(configuration).encode());
+        }
+        files.syncDirectory(built);
+    }
+
+    /** Gives a built log its name, durably. */
+    public void publish() throws IOException {
+        rename(path(CREATE), directory);
+    }
+
+    /** Gives a built log its name. Until the log directory is synced, a power loss may remove the log, but never a part of it. */
+    public void publishUnsynced() throws IOException {
+        files.rename(path(CREATE), directory);
     }
 
     /** The first half of {@link #create}. Returns the directory in which the log is built; the next start removes it. */
@@ -244,17 +268,21 @@ public final class LogFiles {
     /** The second half of {@link #create}. The files that the snapshot lists must be synced. */
     public void finishCreate(long snapshotIndex, byte[] snapshot) throws IOException {
         Path built = path(CREATE);
+        writeWithSnapshot(built, snapshotIndex, snapshot);
+        files.syncDirectory(built);
+        publish();
+    }
+
+    private void writeWithSnapshot(Path built, long snapshotIndex, byte[] snapshot) throws IOException {
         // Both are written before one is synced: the file system's own journal then has most of what all syncs here
         // need after the first.
-        try (FileHandle metadata =
-                        SmallFiles.open(files, built.resolve(PartitionMetadata.FILE), PartitionMetadata.content(id));
+        try (FileHandle metadata = SmallFiles.open(
+                        files, built.resolve(PartitionMetadata.FILE), new PartitionMetadata(id, null).content());
                 FileHandle first = SmallFiles.open(
                         files, SegmentFiles.snapshot(built, snapshotIndex), ByteBuffer.wrap(snapshot))) {
             metadata.sync();
             first.sync();
         }
-        files.syncDirectory(built);
-        rename(built, directory);
     }
 
     /**
@@ -267,8 +295,8 @@ public final class LogFiles {
     public void install(long snapshotIndex, byte[] snapshot, long segment, Consumer<Path> replaced) throws IOException {
         if (files.exists(directory)) {
             Path built = built(INSTALL);
-            begin(built, segment, flags());
-            PartitionMetadata.write(files, built, id);
+            begin(built, segment, flags(names()));
+            new PartitionMetadata(id, null).write(files, built);
             // So that whoever finds the snapshot, written last, finds everything.
             files.syncDirectory(built);
             SmallFiles.replace(files, SegmentFiles.snapshot(built, snapshotIndex), ByteBuffer.wrap(snapshot));
@@ -338,7 +366,8 @@ public final class LogFiles {
                 !SegmentFiles.numbers(files, built, SegmentFiles.SNAPSHOT).isEmpty()
                         && files.exists(built.resolve(PartitionMetadata.FILE));
         if (whole) {
-            LogFiles target = new LogFiles(files, logDirectory, PartitionMetadata.read(files, built));
+            LogFiles target = new LogFiles(
+                    files, logDirectory, PartitionMetadata.read(files, built).id());
             if (!files.exists(target.directory)) {
                 files.rename(built, target.directory);
                 files.syncDirectory(logDirectory);
@@ -348,10 +377,9 @@ public final class LogFiles {
         SmallFiles.deleteDirectory(files, built);
     }
 
-    /** The flags that are set. */
-    public Set<LogFlag> flags() throws IOException {
+    /** The flags that are set in a directory with these files. */
+    public static Set<LogFlag> flags(List<String> names) {
         Set<LogFlag> found = EnumSet.noneOf(LogFlag.class);
-        List<String> names = names();
         for (LogFlag flag : LogFlag.values()) {
             if (names.contains(flag.file)) {
                 found.add(flag);

@@ -3,6 +3,7 @@ package io.flotilla.log.segment;
 import io.flotilla.log.fs.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Names of the files in a partition's directory: Kafka's, with the base offset as 20 digits. */
@@ -59,11 +60,15 @@ public final class SegmentFiles {
 
     /** The numbers in those of these names that have the suffix, smallest first. */
     public static List<Long> numbers(List<String> names, String suffix) {
-        return names.stream()
-                .map(name -> number(name, suffix))
-                .filter(number -> number >= 0)
-                .sorted()
-                .toList();
+        List<Long> numbers = new ArrayList<>();
+        for (String name : names) {
+            long number = number(name, suffix);
+            if (number >= 0) {
+                numbers.add(number);
+            }
+        }
+        numbers.sort(null);
+        return numbers;
     }
 
     private static String name(long number, String suffix) {

@@ -173,16 +173,13 @@ public final class LogSteps {
 
     /** Writes the active segment's index files and closes it. */
     public void close(Segment active) {
-        Step writeIndexes = writeIndexes(active);
-        writer.thenUndo(() -> {
-            file.close();
-            writeIndexes.run();
-        });
+        writer.thenClose();
+        writer.then(writeIndexes(active));
     }
 
     /** Closes the active segment, whose index files need no update. */
     public void close() {
-        writer.thenUndo(file::close);
+        writer.thenClose();
     }
 
     /** Encodes a segment's indexes now; the step writes them. */

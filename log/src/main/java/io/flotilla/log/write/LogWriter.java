@@ -142,7 +142,7 @@ public final class LogWriter extends RedoTarget {
         queue.addStep(step, null);
     }
 
-    /** Queues a step that changes what was appended before, or after which the writer is not there to tell of such a change. */
+    /** Queues a step that changes what was appended before. */
     void thenUndo(Step step) {
         thenUndo(step, null);
     }
@@ -154,6 +154,16 @@ public final class LogWriter extends RedoTarget {
             step.run();
         };
         queue.addStep(barred, bytes);
+    }
+
+    /** Queues the closing of the log's file, after which the writer cannot tell the redo journal of a change. */
+    void thenClose() {
+        then(() -> {
+            if (flusher.redo() != null) {
+                flusher.redo().barOnClose(id);
+            }
+            file.close();
+        });
     }
 
     /** What was appended until now is in the segment, and must not be written there again after a stop. */

@@ -70,9 +70,13 @@ public final class NodeSet {
 
     /** This set without {@code id}. */
     public NodeSet without(int id) {
-        return contains(id)
-                ? new NodeSet(Arrays.stream(ids).filter(member -> member != id).toArray())
-                : this;
+        int position = Arrays.binarySearch(ids, id);
+        if (position < 0) {
+            return this;
+        }
+        int[] rest = Arrays.copyOf(ids, ids.length - 1);
+        System.arraycopy(ids, position + 1, rest, position, rest.length - position);
+        return new NodeSet(rest);
     }
 
     /** All nodes of both sets. */
