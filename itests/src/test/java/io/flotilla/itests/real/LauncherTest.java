@@ -31,6 +31,13 @@ final class LauncherTest {
     }
 
     @Test
+    void onlyLinuxLowersTheCompilersPriority() {
+        assertThat(flotilla("linux-gnu", "start").orFail().lines())
+                .contains("-Dflotilla.compiler.nice=10", "-XX:-UseDynamicNumberOfCompilerThreads");
+        assertThat(flotilla("darwin24", "start").orFail().output()).doesNotContain("compiler.nice");
+    }
+
+    @Test
     void aCheckoutBuildsOnceAndShowsItsProgress() throws IOException {
         checkoutWithMaven("""
                 echo '[INFO] Building Flotilla: wire 1.0     [2/12]'
