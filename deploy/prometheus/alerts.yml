@@ -191,6 +191,21 @@ groups:
           summary: A mirror is more than 5 minutes behind
           description: "A failover would lose that much. Unless this is the first copy, resume the link or raise its rate."
 
+      - alert: FlotillaTableDelayed
+        expr: max by (job, topic) (flotilla_iceberg_delayed) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: An Iceberg table fails or lags
+          description: "flotilla topic describe says why. Retention waits only up to iceberg.hold.ms and iceberg.hold.bytes."
+
+      - alert: FlotillaTableGap
+        expr: min by (job, topic) (flotilla_iceberg_gap_age_seconds) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: Records were deleted before their Iceberg table got them
+          description: "The table continues after the gap. The broker's log names the offsets."
+
       - alert: FlotillaCertificateExpires
         expr: (flotilla_tls_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         labels: {severity: warning}

@@ -54,7 +54,7 @@
     {{- fail (printf "properties.%s must be a number, a boolean or one line of text. With --set, escape the dots of a name: --set 'properties.num\\.partitions=3'." $name) }}
   {{- else if has $name $owned }}
     {{- fail (printf "The chart sets %s from its other values. Remove it from properties." $name) }}
-  {{- else if regexMatch "(password|secret|secret\\.alternate|jaas\\.config|initial\\.users|user\\.info|auth\\.token|keystore\\.key)$" $name }}
+  {{- else if regexMatch "(password|secret|secret\\.alternate|jaas\\.config|initial\\.users|user\\.info|auth\\.token|keystore\\.key|^iceberg\\.catalog\\..*(credential|token|[kK]ey|[aA]uthorization))$" $name }}
     {{- fail (printf "%s is a secret, and properties go into a ConfigMap. Put it in a Secret, and add FLOTILLA_%s with a secretKeyRef to extraEnv." $name ($name | replace "_" "__" | replace "-" "___" | replace "." "_" | upper)) }}
   {{- end }}
 {{- end }}

@@ -13,6 +13,13 @@
         Link <a href="/mirrors">${model.mirror().link()}</a> copies it from cluster <span class="mono">${model.mirror().sourceClusterId()}</span>.
       </p>
     @endif
+    @if(model.table() != null)
+      <p class="notice ${model.table().problem() == null ? "info" : "warn"}">
+        <strong>Iceberg table <span class="mono">${model.table().name()}</span>:</strong> ${model.table().lag()}.
+        @if(model.table().problem() != null)<br>Delayed: ${model.table().problem()}@endif
+        @if(model.table().gap() != null)<br>Gap: ${model.table().gap()}.@endif
+      </p>
+    @endif
     @if(model.isTiered() || model.rules().isProtected())
       <p class="row muted">
         @if(model.isTiered())<span><span class="badge info">tiered</span> Its history is in the object store. Records that are also on disk count once in the total.</span>@endif

@@ -1,5 +1,8 @@
 package io.flotilla.broker.features;
 
+import io.flotilla.broker.table.DescribeTablesHandler;
+import io.flotilla.broker.table.TableSeries;
+import io.flotilla.broker.table.Tables;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.MetricsProperties;
 import io.flotilla.broker.core.BrokerParts;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.NullMarked;
 public final class MetricsComponent implements Component {
     private final BrokerParts parts;
     private final SharePartitions shares;
+    private final Tables tables;
     private final DescribeQueueHandler describeQueue;
 
     public MetricsComponent(
@@ -33,7 +37,8 @@ public final class MetricsComponent implements Component {
             GroupComponent groups,
             ShareOffsets shareOffsets,
             SharePartitions shares,
-            SeriesSource mirrors) {
+            SeriesSource mirrors, Tables tables) {
+this.tables = tables;
         this.parts = parts;
         this.shares = shares;
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
@@ -48,7 +53,7 @@ public final class MetricsComponent implements Component {
         TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
         parts.metrics()
                 .series(
-                        List.of(new GroupCounts(groups.coordinators()), mirrors, lag, topics, shares.series()),
+                        List.of(new GroupCounts(groups.coordinators()), mirrors, new TableSeries(tables), lag, topics, shares.series()),
                         parts.config().get(MetricsProperties.MAX_SERIES));
     }
 
@@ -57,6 +62,7 @@ public final class MetricsComponent implements Component {
         return List.of(
                 new MeasureLagHandler(parts.replicas(), shares),
                 describeQueue,
+new DescribeTablesHandler(tables),
                 new DescribeTrafficHandler(
                         parts.metrics(),
                         parts.shards().metrics(),

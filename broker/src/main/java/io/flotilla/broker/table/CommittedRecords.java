@@ -34,6 +34,11 @@ public record CommittedRecords(long startOffset, long nextOffset, FetchResponse.
      * @throws InvalidBatchException if a batch cannot be read
      */
     public void forEach(Consumer<Record> visitor) {
+        forEach(visitor, batch -> {});
+    }
+
+    /** Also visits the markers and aborted batches, which a consumer skips. */
+    public void forEach(Consumer<Record> visitor, Consumer<RecordBatch> hidden) {
         AbortedBatches aborted = new AbortedBatches(fetched);
         BatchCursor cursor = new BatchCursor().wrap(Objects.requireNonNull(fetched.records()));
         while (cursor.next() == BatchCursor.Step.BATCH) {
@@ -42,7 +47,9 @@ public record CommittedRecords(long startOffset, long nextOffset, FetchResponse.
                 throw new InvalidBatchException(
                         BatchFault.CRC_MISMATCH, "the batch at offset " + batch.baseOffset() + " fails its CRC");
             }
-            if (!aborted.hides(batch) && batch.recordCount() > 0) {
+            if (aborted.hides(batch)) {
+hidden.accept(batch);
+} else if (batch.recordCount() > 0) {
                 Records.forEach(batch, maxBatchBytes, record -> {
                     if (record.offset() >= startOffset) {
                         visitor.accept(record);

@@ -1,5 +1,13 @@
 package io.flotilla.broker.table;
 
+import io.flotilla.broker.env.Clock;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import io.flotilla.broker.config.iceberg.IcebergTopic;
+import java.util.List;
+import io.flotilla.broker.metadata.MetadataImage;
+import java.util.stream.Stream;
+import io.flotilla.wire.message.DescribeTablesResponse.Table;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.iceberg.CatalogSecrets;
 import io.flotilla.broker.config.iceberg.IcebergProperties;
@@ -23,15 +31,23 @@ public final class Tables implements TableHost {
     private static final int MAX_CAUSES = 8;
     private static final int MAX_PROBLEM_CHARS = 600;
 
-    private final BrokerConfig config;
-    private final Environment environment;
-    private final MetadataCache metadata;
-    private final Replicas replicas;
-    private final Map<UUID, TableStatus> reports = new ConcurrentHashMap<>();
+    /** A table counts as delayed when it lags by this much more than two commit intervals. */
+    private static final long MAX_LAG_MS = 600_000;
 
-    public Tables(BrokerConfig config, Environment environment, MetadataCache metadata, Replicas replicas) {
+    /** The newest status, and when this broker got the first. */
+    private record Report(TableStatus status, long firstMs) {}
+
+    private final BrokerConfig config;
+    private final Clock clock;
+private final Executor blocking;
+    private final Supplier<MetadataImage> metadata;
+    private final Replicas replicas;
+    private final Map<UUID, Report> reports = new ConcurrentHashMap<>();
+
+    public Tables(BrokerConfig config, Clock clock, Executor blocking, Supplier<MetadataImage> metadata, Replicas replicas) {
         this.config = config;
-        this.environment = environment;
+        this.clock = clock;
+this.blocking = blocking;
         this.metadata = metadata;
         this.replicas = replicas;
     }
@@ -43,13 +59,13 @@ public final class Tables implements TableHost {
                 ? CompletableFuture.failedFuture(new ApiException(
                         ErrorCode.NOT_LEADER_OR_FOLLOWER,
                         "Partition " + partition.partition() + " is not on broker " + config.nodeId()))
-                : CommittedRead.start(replica, environment.scheduler().blocking(), offset, maxBytes);
+                : CommittedRead.start(replica, blocking, offset, maxBytes);
     }
 
     @Override
     public void exported(PartitionId partition, String table, long nextOffset) {
         Replica replica = replicas.get(partition);
-        TopicInfo topic = metadata.image().topic(partition.topicId());
+        TopicInfo topic = metadata.get().topic(partition.topicId());
         if (replica != null && topic != null) {
             replica.loop().execute(() -> {
                 if (table.equals(
@@ -62,12 +78,51 @@ public final class Tables implements TableHost {
 
     @Override
     public void report(UUID topicId, TableStatus status) {
-        reports.put(topicId, status);
+        reports.merge(topicId, new Report(status, clock.millis()), (old, next) -> new Report(status, old.firstMs()));
     }
 
     @Override
     public void clear(UUID topicId) {
         reports.remove(topicId);
+    }
+
+    /** Describes the tables of the topics whose partition 0 this broker leads. An empty name stands for all topics. */
+    List<Table> describe(String name) {
+        MetadataImage image = metadata.get();
+        Stream<TopicInfo> topics = name.isEmpty() ? image.topics().stream() : Stream.ofNullable(image.topic(name));
+        return topics.filter(topic -> IcebergTopic.of(topic.configs()).isOn() && commitsHere(topic)).map(this::describe).toList();
+    }
+
+    private Table describe(TopicInfo topic) {
+        String table = IcebergTopic.of(topic.configs()).tableName(topic.name(), config.get(IcebergProperties.NAMESPACE));
+        Report report = reports.get(topic.id());
+        if (report == null || !report.status().table().equals(table)) {
+            String problem = metadata.get().featureSupport(config.nodeId()).writesTables()
+                    ? "" : "Broker " + config.nodeId() + " has no catalog. Set iceberg.catalog.uri, or iceberg.mode=off";
+            return new Table(topic.name(), table, -1, -1, -1, -1, problem);
+        }
+        TableStatus status = report.status();
+        return new Table(topic.name(), table, status.lagRecords(), ageMs(status.caughtUpMs()), status.skippedOffsets(), ageMs(status.lastGapMs()), problem(report));
+    }
+
+    private boolean commitsHere(TopicInfo topic) {
+        Replica first = replicas.get(new PartitionId(topic.id(), 0));
+        return first != null && first.isLeading();
+    }
+
+    private String problem(Report report) {
+        String reported = report.status().problem();
+        if (reported != null) {
+            return printable(reported);
+        }
+        long behindMs = ageMs(Math.max(report.firstMs(), report.status().caughtUpMs()));
+        return behindMs > MAX_LAG_MS + 2 * config.get(IcebergProperties.COMMIT_INTERVAL_MS)
+                ? "It has not caught up for " + behindMs / 60_000 + " minutes. If the lag does not shrink, raise iceberg.threads"
+                : "";
+    }
+
+    private long ageMs(long timeMs) {
+        return timeMs < 0 ? -1 : Math.max(0, clock.millis() - timeMs);
     }
 
     @Override

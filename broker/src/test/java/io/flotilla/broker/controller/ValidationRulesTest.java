@@ -27,7 +27,10 @@ class ValidationRulesTest {
     private final Controllers controller = Controllers.withBrokers(2);
 
     private void register(int broker, boolean withRegistry) {
-        FeatureSupport release = FeatureSupport.ofThisRelease(true);
+        register(broker, withRegistry, FeatureSupport.ofThisRelease(true));
+}
+
+private void register(int broker, boolean withRegistry, FeatureSupport release) {
         RegisterBrokerRequest request = RegisterBrokerRequest.builder()
                 .brokerId(broker)
                 .incarnation(100)
@@ -80,6 +83,39 @@ class ValidationRulesTest {
                 .responses()
                 .get(0)
                 .errorMessage();
+    }
+
+    @Test
+    void aTableWaitsForItsFormatACatalogAndPerhapsTheRegistry() {
+        FeatureSupport withCatalog = FeatureSupport.ofThisRelease(true).writingTables();
+        Map<String, String> raw = Map.of("iceberg.mode", "raw");
+        register(0, true, withCatalog);
+        register(1, true);
+        reach(4);
+        assertThat(create(raw)).contains("needs flotilla.version 5");
+        assertThat(create(Map.of("iceberg.hold.ms", "1"))).contains("needs flotilla.version 5");
+        reach(5);
+        assertThat(create(raw)).contains("none on [1]", "iceberg.catalog.uri");
+        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1);
+        assertThat(controller.run(machine -> machine.restoreTopic(topic("r", raw), restore, false)).errorMessage()).isNull();
+
+        register(1, false, withCatalog);
+        assertThat(create(raw)).isNull();
+        assertThat(set(Map.of("iceberg.mode", "schema"))).contains("schema.registry.listener");
+        assertThat(set(Map.of("iceberg.table", "a/../b"))).contains("letters, digits");
+        var internal = CreateTopicsRequest.builder().topics(List.of(topic("__consumer_offsets", raw))).build();
+        assertThat(controller.run(machine -> machine.createTopics(internal)).topics().get(0).errorMessage()).contains("is internal");
+
+        register(1, false);
+        assertThat(set(Map.of("iceberg.mode", "raw", "retention.ms", "5"))).isNull();
+    }
+
+    @Test
+    void aLinkLeavesTablesToTheOperator() {
+        MirroredSettings settings = MirroredSettings.of(List.of(DescribeConfigsResponse.Config.builder().name("iceberg.table").value("theirs").configSource(ConfigSource.DYNAMIC_TOPIC_CONFIG.code()).build()));
+        Map<String, String> own = Map.of("iceberg.mode", "raw");
+
+        assertThat(settings.appliedTo(own)).isEqualTo(own);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.flotilla.cli.topic;
 
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Spec;
             TopicAlterCommand.class,
             TopicTrimCommand.class,
             TopicRestoreCommand.class,
-            VerifyRemoteCommand.class
+            VerifyRemoteCommand.class, VerifyTableCommand.class
         })
 public final class TopicCommand implements Runnable {
     @Spec
@@ -47,7 +48,7 @@ public final class TopicCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Say what to do: create, list, describe, alter, trim, delete, restore or verify-remote.");
+                "Say what to do: create, list, describe, alter, trim, delete, restore, verify-remote or verify-table.");
     }
 
     @Command(name = "create", description = "Create topics.")
@@ -171,8 +172,10 @@ public final class TopicCommand implements Runnable {
             }
             spec.commandLine().getErr().println("warning: the settings are left out; " + e.getMessage());
         }
+        boolean mayHaveTable = settings != null && settings.stream().anyMatch(setting -> setting.name().equals(IcebergTable.MODE) && IcebergTable.isOn(setting.value()));
+        IcebergTable table = mayHaveTable ? IcebergTable.of(client, topic).orElse(null) : null;
         TopicFormat format = new TopicFormat(
-                topic, settings, new Mirrors(client).origin(name).orElse(null));
+                topic, settings, new Mirrors(client).origin(name).orElse(null), table);
         if (!json) {
             format.print(out());
         }

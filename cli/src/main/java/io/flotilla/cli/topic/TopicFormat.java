@@ -1,5 +1,6 @@
 package io.flotilla.cli.topic;
 
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings null if the user may not read them
  */
 @NullMarked
-record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings, Mirrors.@Nullable Origin origin) {
+record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings, Mirrors.@Nullable Origin origin, @Nullable IcebergTable table) {
     void print(PrintWriter out) {
         out.printf(
                 "Topic %s  id %s  partitions %d  replication factor %d%n",
@@ -39,8 +40,30 @@ record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings,
                     "Tiered: %s in total, %s on local disk, %s in the object store%n",
                     size(topic.totalBytes()), size(topic.bytes()), size(topic.remoteBytes()));
         }
+        if (table != null) {
+            print(out, table);
+        }
         ownSettings().forEach((name, value) -> out.printf("Config %s=%s%n", name, value));
         partitions("none").print(out, false);
+    }
+
+    static void print(PrintWriter out, IcebergTable table) {
+        out.printf("Iceberg table %s: %s%n", table.name(), table.lag());
+        if (table.problem() != null) {
+            out.println("  Delayed: " + Escapes.line(table.problem()));
+        }
+        if (table.gap() != null) {
+            out.println("  Gap: " + table.gap());
+        }
+    }
+
+    static Map<String, Object> fields(IcebergTable table) {
+        return Json.object(
+                "table", table.name(),
+                "lagRecords", table.lagRecords(),
+                "lagMs", table.lagMs(),
+                "skippedOffsets", table.skippedOffsets(),
+                "problem", table.problem());
     }
 
     Map<String, Object> fields() {
@@ -63,6 +86,9 @@ record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings,
                             "sourceCluster", origin.sourceClusterId(),
                             "stage", Json.name(origin.stage())));
         }
+        if (table != null) {
+json.put("iceberg", fields(table));
+}
         return json;
     }
 

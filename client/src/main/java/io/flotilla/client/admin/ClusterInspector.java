@@ -1,5 +1,6 @@
 package io.flotilla.client.admin;
 
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.ClusterState.Broker;
@@ -51,6 +52,7 @@ public final class ClusterInspector {
     private final List<BlockedQueue> blockedQueues = new ArrayList<>();
     private final List<DescribeMemoryResponse.Problem> memoryProblems = new ArrayList<>();
     private final List<DescribeMirrorsResponse.Link> mirrorReports = new ArrayList<>();
+    private final List<IcebergTable> tables = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
 
     /** How many replicas each broker that answered has left out of its report. */
@@ -98,7 +100,7 @@ public final class ClusterInspector {
                 balance,
                 List.copyOf(blockedQueues),
                 List.copyOf(memoryProblems),
-                List.copyOf(mirrorReports),
+                List.copyOf(mirrorReports), List.copyOf(tables),
                 List.copyOf(unread));
     }
 
@@ -134,6 +136,7 @@ public final class ClusterInspector {
             blockedQueues.addAll(BlockedQueue.on(client, id, address));
             memoryProblems.addAll(memory(id, address));
             mirrorReports.addAll(mirrors(id, address));
+tables.addAll(IcebergTable.on(client, id, address));
             omitted.put(id, replicas.omitted());
             return new Broker(id, address, true, disks, replicas.replicas(), storeProblem(id, address));
         } catch (ClientException e) {

@@ -159,7 +159,10 @@ public final class KafkaClient implements AutoCloseable {
     public void check(short code, String doing, String detail, Right... needed) {
         for (Right right : needed) {
             if (right.denial().code() == code) {
-                throw ClientException.denied(doing, user(), right);
+                boolean exports = detail != null && detail.startsWith("iceberg.mode ");
+                throw exports
+                        ? ClientException.denied(doing + " with an Iceberg table", user(), Right.Operation.READ.onTopic(right.name()))
+                        : ClientException.denied(doing, user(), right);
             }
         }
         ClientException.check(code, doing, detail);

@@ -28,7 +28,7 @@ public record Health(List<Finding> findings) {
             PartitionChecks::queues,
             PartitionChecks::moves,
             PartitionChecks::leaderPreferences,
-            MirrorChecks::links);
+            MirrorChecks::links, TableChecks::tables);
 
     /** The worst finding, in a word. */
     public enum Status {

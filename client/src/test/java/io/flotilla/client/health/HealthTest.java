@@ -1,5 +1,6 @@
 package io.flotilla.client.health;
 
+import io.flotilla.client.tables.IcebergTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.client.admin.ClusterState;
@@ -27,12 +28,21 @@ class HealthTest {
     private final List<Problem> memory = new ArrayList<>();
     private final List<Disk> disks = new ArrayList<>();
     private final List<Replica> reports = new ArrayList<>();
+    private final List<IcebergTable> tables = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
     private final List<Integer> down = new ArrayList<>();
     private final Map<Integer, String> storeProblems = new HashMap<>();
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
 
     private final List<Link> mirrors = new ArrayList<>();
+
+    @Test
+    void aTableIsReportedWhileDelayedAndForADayAfterAGap() {
+        tables.add(new IcebergTable("old", "lake.old", 5L, 1_000L, 3L, 90_000_000L, null));
+        assertThat(kinds(partition(1, "123", "123", 1))).isEmpty();
+        tables.add(new IcebergTable("orders", "lake.orders", null, null, 3L, 1_000L, "Connection refused"));
+        assertThat(kinds(partition(1, "123", "123", 1))).containsExactly(Kind.TABLE_DELAYED, Kind.TABLE_GAP);
+    }
 
     @Test
     void aMoveIsHealthyAtEveryStep() {
@@ -234,7 +244,7 @@ class HealthTest {
                         storeProblems.get(id)))
                 .toList();
         return new ClusterState(
-                "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), memory, mirrors, unread);
+                "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), memory, mirrors, tables, unread);
     }
 
     private static Replica.Builder open() {

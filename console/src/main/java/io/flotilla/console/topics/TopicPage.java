@@ -1,5 +1,6 @@
 package io.flotilla.console.topics;
 
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.BrokerConfigs;
@@ -42,6 +43,7 @@ public final class TopicPage {
             Paging<TopicDetails.Partition> partitions,
             Part<Readers> readers,
             Mirrors.@Nullable Origin mirror,
+@Nullable IcebergTable table,
             TopicRules rules,
             List<Integer> up) {
         public boolean isTiered() {
@@ -86,9 +88,11 @@ public final class TopicPage {
         List<TopicDetails.Partition> shown =
                 numbers.items().stream().map(topic.partitions()::get).toList();
         List<Integer> up = new BrokerConfigs(visit.client()).brokers();
+TopicRules rules = TopicRules.of(visit, name);
+IcebergTable table = rules.hasTable() ? IcebergTable.of(visit.client(), topic).orElse(null) : null;
         return visit.page(
                 "topics/topic",
-                new Model(topic, numbers.with(shown), readers, mirror(visit, topic), TopicRules.of(visit, name), up));
+                new Model(topic, numbers.with(shown), readers, mirror(visit, topic), table, rules, up));
     }
 
     private static Mirrors.@Nullable Origin mirror(Visit visit, TopicDetails topic) {

@@ -1,5 +1,6 @@
 package io.flotilla.console.topics;
 
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Configs;
@@ -25,7 +26,7 @@ public record TopicRules(Map<String, String> settings) {
     private static final String RETENTION_BYTES = "retention.bytes";
     private static final String TIERED = "remote.storage.enable";
     private static final String PROTECTED = "deletion.protection";
-    private static final List<String> NAMES = List.of(POLICY, RETENTION_MS, RETENTION_BYTES, TIERED, PROTECTED);
+    private static final List<String> NAMES = List.of(POLICY, RETENTION_MS, RETENTION_BYTES, TIERED, PROTECTED, IcebergTable.MODE);
 
     static TopicRules of(Visit visit, String topic) {
         return visit.may().onTopic(Operation.DESCRIBE_CONFIGS, topic)
@@ -79,6 +80,10 @@ public record TopicRules(Map<String, String> settings) {
         }
         return limits.isEmpty() ? "forever" : String.join(" or ", limits);
     }
+
+    boolean hasTable() {
+return IcebergTable.isOn(settings.get(IcebergTable.MODE));
+}
 
     public boolean isTiered() {
         return Boolean.parseBoolean(settings.get(TIERED));

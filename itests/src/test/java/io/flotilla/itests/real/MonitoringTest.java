@@ -72,8 +72,8 @@ final class MonitoringTest {
         List<String> queries = new ArrayList<>(JSON.readTree(DASHBOARD.toFile()).findValuesAsText("expr"));
         assertThat(queries).isNotEmpty();
         queries.addAll(find("flotilla_\\w+", RULES));
-        // This cluster has no link; MirroringTest looks for these series.
-        queries.removeIf(query -> query.contains("flotilla_mirror_"));
+        // This cluster has no link and no table; MirroringTest and TablesTest look for these series.
+        queries.removeIf(query -> query.contains("flotilla_mirror_") || query.contains("flotilla_iceberg_"));
         Map<String, Object> test = Map.of(
                 "interval", "1m",
                 "input_series", series(scrapes(cluster)),

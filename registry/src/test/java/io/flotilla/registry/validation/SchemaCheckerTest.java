@@ -1,5 +1,7 @@
 package io.flotilla.registry.validation;
 
+import java.util.function.IntFunction;
+import java.util.Optional;
 import static io.flotilla.broker.config.properties.SubjectStrategy.RECORD_NAME;
 import static io.flotilla.broker.config.properties.SubjectStrategy.TOPIC_NAME;
 import static io.flotilla.broker.config.properties.SubjectStrategy.TOPIC_RECORD_NAME;
@@ -239,6 +241,30 @@ class SchemaCheckerTest {
         assertThat(earlier).isCompleted();
         run();
         assertThat(verdict).isCompletedWithValue(BatchCheck.VALID);
+    }
+
+    @Test
+    void aTableLearnsThatASchemaIsUnknownOnlyFromACurrentRegistry() {
+        StoredSchemas stored = new StoredSchemas(recent, new ParsedSchemas(SchemaLimits.DEFAULT), clock, pool::add);
+        IntFunction<CompletableFuture<Boolean>> isKnown = id -> {
+            var found = stored.find("t", new SchemaId.Id(id), clock.nanoTime());
+            run();
+            return found.thenApply(Optional::isPresent);
+        };
+        register("other-value", 4, "AVRO", ORDER);
+        assertThat(isKnown.apply(4)).isCompletedWithValue(true);
+        assertThat(isKnown.apply(5)).isCompletedWithValue(false);
+
+        var away = stored.find("t", new SchemaId.Id(5), clock.nanoTime());
+        reads.remove().completeExceptionally(new IllegalStateException("no leader"));
+        run();
+        assertThat(away).isCompletedExceptionally();
+
+        committed.setMirrored(true);
+        assertThat(isKnown.apply(5)).isCompletedExceptionally();
+        assertThat(isKnown.apply(Integer.MAX_VALUE)).isCompletedWithValue(false);
+        nanos += StoredSchemas.MIRROR_WAIT_NANOS;
+        assertThat(isKnown.apply(5)).isCompletedWithValue(false);
     }
 
     @Test

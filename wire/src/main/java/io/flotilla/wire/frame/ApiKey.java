@@ -1,5 +1,7 @@
 package io.flotilla.wire.frame;
 
+import io.flotilla.wire.message.DescribeTablesRequest;
+import io.flotilla.wire.message.VerifyTableRequest;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
@@ -239,7 +241,9 @@ public enum ApiKey {
     EXPORT_TABLE(ExportTableRequest.API),
     DESCRIBE_MEMORY(DescribeMemoryRequest.API),
     LIST_IDLE_GROUPS(ListIdleGroupsRequest.API),
-    EXPLAIN_ACCESS(ExplainAccessRequest.API);
+    EXPLAIN_ACCESS(ExplainAccessRequest.API),
+    DESCRIBE_TABLES(DescribeTablesRequest.API),
+    VERIFY_TABLE(VerifyTableRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

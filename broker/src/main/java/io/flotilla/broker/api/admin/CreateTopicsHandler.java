@@ -77,6 +77,10 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
                         .collect(Collectors.joining());
     }
 
+    private static boolean lacksRead(RequestContext context, CreateTopicsRequest.Topic topic) {
+        return IcebergRules.exports(topic) && !context.permissions().has(Operation.READ, ResourceType.TOPIC, topic.name());
+    }
+
     /** Removes the settings of the topics whose configuration the sender may not describe. */
     private static CreateTopicsResponse hideConfigs(Permissions permissions, CreateTopicsResponse response) {
         return new CreateTopicsResponse(
@@ -102,7 +106,7 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
                         .map(topic -> Topic.builder()
                                 .name(topic.name())
                                 .errorCode(error.code())
-                                .errorMessage(message)
+                                .errorMessage(error == ErrorCode.TOPIC_AUTHORIZATION_FAILED && lacksRead(context, topic) ? IcebergRules.NEEDS_READ : message)
                                 .build())
                         .toList())
                 .build();

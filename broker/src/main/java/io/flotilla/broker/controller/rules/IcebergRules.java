@@ -17,12 +17,18 @@ import org.jspecify.annotations.NullMarked;
 /** Who may give which topic an Iceberg table. Methods take settings that {@link ConfigRules} accepted, and throw {@link Refusal}. */
 @NullMarked
 public final class IcebergRules {
+    /** Flotilla's commands tell this denial from others by its first word. */
+    public static final String NEEDS_READ = "iceberg.mode and iceberg.table export the records, so they need READ on the topic";
+
     private IcebergRules() {}
+
+    public static boolean exports(CreateTopicsRequest.Topic topic) {
+        return topic.configs().stream().anyMatch(config -> IcebergTopic.exports(config.name(), config.value()));
+    }
 
     /** Whether the sender may create a topic with these unchecked settings. A denial goes to the audit log. */
     public static boolean mayExport(Permissions sender, CreateTopicsRequest.Topic topic) {
-        return topic.configs().stream().noneMatch(config -> IcebergTopic.exports(config.name(), config.value()))
-                || sender.check(Operation.READ, ResourceType.TOPIC, topic.name());
+        return !exports(topic) || sender.check(Operation.READ, ResourceType.TOPIC, topic.name());
     }
 
     /** Checks a change. Naming a table counts even while the mode is off: whoever turns it on later may not notice the name. */
@@ -37,7 +43,7 @@ public final class IcebergRules {
         if (exports && !sender.check(Operation.READ, ResourceType.TOPIC, topic)) {
             throw new Refusal(
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                    "iceberg.mode and iceberg.table export the records, so they need READ on topic '" + topic + "'");
+                    NEEDS_READ);
         }
     }
 

@@ -1,0 +1,55 @@
+package io.flotilla.broker.table;
+
+import io.flotilla.broker.request.Access;
+import io.flotilla.wire.frame.ApiKey;
+import java.util.concurrent.CompletableFuture;
+import io.flotilla.wire.message.DescribeTablesRequest;
+import io.flotilla.wire.message.DescribeTablesResponse;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.ResourceType;
+/** DescribeTables (32125), for Flotilla's commands and the console. */
+public final class DescribeTablesHandler implements Handler<DescribeTablesRequest, DescribeTablesResponse> {
+    private final Tables tables;
+
+    public DescribeTablesHandler(Tables tables) {
+        this.tables = tables;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DESCRIBE_TABLES;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public Access<DescribeTablesRequest, DescribeTablesResponse> access() {
+        return Access.checkedByHandler();
+    }
+
+    @Override
+    public CompletableFuture<DescribeTablesResponse> handle(RequestContext context, DescribeTablesRequest request) {
+        return CompletableFuture.completedFuture(DescribeTablesResponse.builder()
+                .tables(tables.describe(request.topic()).stream()
+                        .filter(table -> context.permissions().has(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, table.topic())
+                                || context.permissions().has(Operation.READ, ResourceType.TOPIC, table.topic()))
+                        .toList())
+                .build());
+    }
+
+    @Override
+    public DescribeTablesResponse error(RequestContext context, DescribeTablesRequest request, ErrorCode error, String message) {
+        return DescribeTablesResponse.builder().errorCode(error.code()).build();
+    }
+}

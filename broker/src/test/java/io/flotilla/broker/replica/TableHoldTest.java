@@ -1,0 +1,97 @@
+package io.flotilla.broker.replica;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.Map;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.Test;
+import java.util.TreeMap;
+import static org.assertj.core.api.Assertions.assertThat;
+class TableHoldTest {
+    private static final Map<String, String> DELETE = Map.of("retention.ms", "1");
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster(1, Map.of());
+
+    private final Map<String, String> settings = new TreeMap<>(Map.of("segment.bytes", "16384", "iceberg.mode", "raw", "iceberg.hold.ms", "60000"));
+
+    private void set(Map<String, String> more) {
+        settings.putAll(more);
+        cluster.changeSettings(settings);
+    }
+
+    /** Seven records of one key, with timestamps from long ago, each in its own segment. */
+    private void fill(Map<String, String> more) {
+        set(more);
+        for (int i = 0; i < 7; i++) {
+            cluster.produce(cluster.awaitLeader(), Batches.keyed("key", "x".repeat(10_000)));
+        }
+        cluster.awaitEqualReplicas();
+    }
+
+    private void exported(long offset) {
+        cluster.brokersRunning(true).forEach(broker -> cluster.replica(broker).tableHold().exported(offset));
+    }
+
+    private long startAfter(long ms) {
+        cluster.loop.advance(ms);
+        cluster.enforceRetention();
+        cluster.loop.advance(1_000);
+        return cluster.replica(cluster.awaitLeader()).logStartOffset();
+    }
+
+    private int recordsAfterCompaction(int broker) {
+        CompletableFuture<?> done = cluster.broker(broker).compact(cluster.replica(broker));
+        cluster.await(done::isDone);
+        return cluster.records(broker).size();
+    }
+
+    @Test
+    void retentionFollowsTheTableAndHoldsEverythingAfterARestart() {
+        fill(DELETE);
+        assertThat(startAfter(10_000)).isZero();
+        exported(3);
+        assertThat(startAfter(10_000)).isEqualTo(3);
+        cluster.stopAll();
+        cluster.startAll();
+        assertThat(startAfter(10_000)).isEqualTo(3);
+        set(Map.of("iceberg.mode", "off"));
+        assertThat(startAfter(0)).isEqualTo(7);
+    }
+
+    @Test
+    void aNewLeaderContinuesTheWaitAndLaterRecordsGetTheirOwn() {
+        fill(DELETE);
+        assertThat(startAfter(40_000)).isZero();
+        cluster.stop(cluster.awaitLeader());
+        assertThat(startAfter(5_000)).isZero();
+        cluster.produce(cluster.awaitLeader(), Batches.keyed("key", "later"));
+        assertThat(startAfter(30_000)).isEqualTo(7);
+        assertThat(startAfter(45_000)).isEqualTo(8);
+    }
+
+    @Test
+    void theHeldBytesAreBounded() {
+        set(Map.of("iceberg.hold.bytes", "25000"));
+        fill(DELETE);
+        assertThat(startAfter(10_000)).isEqualTo(4);
+    }
+
+    @Test
+    void anotherTableStartsWithoutProgress() {
+        fill(Map.of("retention.ms", "-1"));
+        exported(7);
+        set(Map.of("iceberg.table", "other", "retention.ms", "1"));
+        assertThat(startAfter(10_000)).isZero();
+    }
+
+    @Test
+    void aFollowerCompactsOnlyWhatTheTableHasUntilTheBound() {
+        fill(Map.of("cleanup.policy", "compact"));
+        int follower = cluster.awaitLeader() % 3 + 1;
+        assertThat(recordsAfterCompaction(follower)).isEqualTo(7);
+        exported(3);
+        assertThat(recordsAfterCompaction(follower)).isEqualTo(5);
+        cluster.loop.advance(61_000);
+        assertThat(recordsAfterCompaction(follower)).isEqualTo(2);
+    }
+}

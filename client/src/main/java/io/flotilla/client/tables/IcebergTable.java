@@ -1,0 +1,78 @@
+package io.flotilla.client.tables;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.ClientException;
+import io.flotilla.wire.message.DescribeTablesRequest;
+import io.flotilla.wire.message.DescribeTablesResponse;
+import java.time.Duration;
+import io.flotilla.wire.frame.HostPort;
+import io.flotilla.client.connection.KafkaClient;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
+import io.flotilla.client.topics.TopicDetails;
+/**
+ * The state of a topic's Iceberg table. What the broker does not know is null.
+ *
+ * @param lagRecords stable offsets that the table lacked after its last commit
+ * @param lagMs the table has every stable record that is older
+ * @param gapAgeMs since the table last skipped offsets
+ * @param problem why the table is delayed; null if it is not
+ */
+public record IcebergTable(String topic, String name, @Nullable Long lagRecords, @Nullable Long lagMs, @Nullable Long skippedOffsets, @Nullable Long gapAgeMs, @Nullable String problem) {
+    public static final String MODE = "iceberg.mode";
+
+    /** Whether a topic with this value of {@link #MODE} has a table. */
+    public static boolean isOn(@Nullable String mode) {
+        return mode != null && !mode.strip().equals("off");
+    }
+
+    /** Asks the leader of partition 0 once. Empty if the topic has no table, or no leader answers. */
+    public static Optional<IcebergTable> of(KafkaClient client, TopicDetails topic) {
+        Integer leader = topic.partitions().get(0).leader();
+        return leader == null
+                ? Optional.empty()
+                : ask(() -> client.call(leader, new DescribeTablesRequest(topic.name()), DescribeTablesResponse.class)).stream().findFirst();
+    }
+
+    /** Returns the tables that one broker commits to. */
+    public static List<IcebergTable> on(KafkaClient client, int broker, HostPort address) {
+        return ask(() -> client.probe(broker, address, new DescribeTablesRequest(""), DescribeTablesResponse.class));
+    }
+
+    private static List<IcebergTable> ask(Supplier<DescribeTablesResponse> call) {
+        try {
+            return call.get().tables().stream()
+                    .map(table -> new IcebergTable(table.topic(), table.table(), known(table.lagRecords()), known(table.lagMs()), known(table.skippedOffsets()), known(table.gapAgeMs()), table.problem().isEmpty() ? null : table.problem()))
+                    .toList();
+        } catch (ClientException e) {
+            // A release without tables closes the connection.
+            return List.of();
+        }
+    }
+
+    private static @Nullable Long known(long number) {
+        return number < 0 ? null : number;
+    }
+
+    /** Returns a text such as {@code complete as of 40 s ago}. */
+    public String lag() {
+        StringJoiner text = new StringJoiner(", ").setEmptyValue("lag unknown");
+        if (lagRecords != null && lagRecords > 0) {
+            text.add(Amounts.count(lagRecords, "offset") + " behind");
+        }
+        if (lagMs != null) {
+            text.add("complete as of " + Amounts.duration(Duration.ofMillis(lagMs)) + " ago");
+        }
+        return text.toString();
+    }
+
+    /** Describes the table's gaps in a clause; null if it has none. */
+    public @Nullable String gap() {
+        return skippedOffsets == null || gapAgeMs == null
+                ? null
+                : "the topic deleted %s before the table got them, most recently %s ago".formatted(Amounts.count(skippedOffsets, "offset"), Amounts.duration(Duration.ofMillis(gapAgeMs)));
+    }
+}
