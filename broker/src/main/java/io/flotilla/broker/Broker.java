@@ -162,8 +162,14 @@ public final class Broker {
         all.add(new MirrorVerifyComponent(parts));
         all.add(new StateLogComponent());
         all.add(new TelemetryComponent(parts));
-        Tables tables = new Tables(config, environment.clock(), environment.scheduler().blocking(), parts.metadata()::image, parts.replicas());
-        all.add(new MetricsComponent(parts, groups, shareState.offsets(), share.partitions(), mirrors.series(), tables));
+        Tables tables = new Tables(
+                config,
+                environment.clock(),
+                environment.scheduler().blocking(),
+                parts.metadata()::image,
+                parts.replicas());
+        all.add(new MetricsComponent(
+                parts, groups, shareState.offsets(), share.partitions(), mirrors.series(), tables));
         all.addAll(optional.create(parts, authentication.authenticators(), tables));
         all.add(listener);
         return all;

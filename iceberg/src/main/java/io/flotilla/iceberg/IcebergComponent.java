@@ -15,6 +15,7 @@ import io.flotilla.iceberg.export.Exporter;
 import io.flotilla.iceberg.export.Job;
 import io.flotilla.iceberg.export.Jobs;
 import io.flotilla.iceberg.progress.Target;
+import io.flotilla.iceberg.verify.VerifyTableHandler;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ExportTableRequest;
 import io.flotilla.wire.message.ExportTableResponse;
@@ -70,7 +71,9 @@ final class IcebergComponent implements Component {
 
     @Override
     public List<Handler<?, ?>> handlers() {
-        return List.of(new ExportTableHandler(request -> CompletableFuture.supplyAsync(() -> answer(request), loop)));
+        return List.of(
+                new VerifyTableHandler(core, catalog),
+                new ExportTableHandler(request -> CompletableFuture.supplyAsync(() -> answer(request), loop)));
     }
 
     private ExportTableResponse answer(ExportTableRequest request) {

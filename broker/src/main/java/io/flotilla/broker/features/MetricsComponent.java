@@ -1,8 +1,5 @@
 package io.flotilla.broker.features;
 
-import io.flotilla.broker.table.DescribeTablesHandler;
-import io.flotilla.broker.table.TableSeries;
-import io.flotilla.broker.table.Tables;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.MetricsProperties;
 import io.flotilla.broker.core.BrokerParts;
@@ -21,6 +18,9 @@ import io.flotilla.broker.monitor.TopicSeries;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.share.SharePartitions;
 import io.flotilla.broker.share.state.ShareOffsets;
+import io.flotilla.broker.table.DescribeTablesHandler;
+import io.flotilla.broker.table.TableSeries;
+import io.flotilla.broker.table.Tables;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,8 +37,9 @@ public final class MetricsComponent implements Component {
             GroupComponent groups,
             ShareOffsets shareOffsets,
             SharePartitions shares,
-            SeriesSource mirrors, Tables tables) {
-this.tables = tables;
+            SeriesSource mirrors,
+            Tables tables) {
+        this.tables = tables;
         this.parts = parts;
         this.shares = shares;
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
@@ -53,7 +54,13 @@ this.tables = tables;
         TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
         parts.metrics()
                 .series(
-                        List.of(new GroupCounts(groups.coordinators()), mirrors, new TableSeries(tables), lag, topics, shares.series()),
+                        List.of(
+                                new GroupCounts(groups.coordinators()),
+                                mirrors,
+                                new TableSeries(tables),
+                                lag,
+                                topics,
+                                shares.series()),
                         parts.config().get(MetricsProperties.MAX_SERIES));
     }
 
@@ -62,7 +69,7 @@ this.tables = tables;
         return List.of(
                 new MeasureLagHandler(parts.replicas(), shares),
                 describeQueue,
-new DescribeTablesHandler(tables),
+                new DescribeTablesHandler(tables),
                 new DescribeTrafficHandler(
                         parts.metrics(),
                         parts.shards().metrics(),

@@ -48,8 +48,8 @@ public record CommittedRecords(long startOffset, long nextOffset, FetchResponse.
                         BatchFault.CRC_MISMATCH, "the batch at offset " + batch.baseOffset() + " fails its CRC");
             }
             if (aborted.hides(batch)) {
-hidden.accept(batch);
-} else if (batch.recordCount() > 0) {
+                hidden.accept(batch);
+            } else if (batch.recordCount() > 0) {
                 Records.forEach(batch, maxBatchBytes, record -> {
                     if (record.offset() >= startOffset) {
                         visitor.accept(record);

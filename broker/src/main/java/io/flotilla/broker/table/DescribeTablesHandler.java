@@ -1,15 +1,16 @@
 package io.flotilla.broker.table;
 
 import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ApiKey;
-import java.util.concurrent.CompletableFuture;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTablesRequest;
 import io.flotilla.wire.message.DescribeTablesResponse;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.broker.request.Handler;
-import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.security.acl.ResourceType;
+import java.util.concurrent.CompletableFuture;
+
 /** DescribeTables (32125), for Flotilla's commands and the console. */
 public final class DescribeTablesHandler implements Handler<DescribeTablesRequest, DescribeTablesResponse> {
     private final Tables tables;
@@ -42,14 +43,16 @@ public final class DescribeTablesHandler implements Handler<DescribeTablesReques
     public CompletableFuture<DescribeTablesResponse> handle(RequestContext context, DescribeTablesRequest request) {
         return CompletableFuture.completedFuture(DescribeTablesResponse.builder()
                 .tables(tables.describe(request.topic()).stream()
-                        .filter(table -> context.permissions().has(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, table.topic())
-                                || context.permissions().has(Operation.READ, ResourceType.TOPIC, table.topic()))
+                        .filter(table ->
+                                context.permissions().has(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, table.topic())
+                                        || context.permissions().has(Operation.READ, ResourceType.TOPIC, table.topic()))
                         .toList())
                 .build());
     }
 
     @Override
-    public DescribeTablesResponse error(RequestContext context, DescribeTablesRequest request, ErrorCode error, String message) {
+    public DescribeTablesResponse error(
+            RequestContext context, DescribeTablesRequest request, ErrorCode error, String message) {
         return DescribeTablesResponse.builder().errorCode(error.code()).build();
     }
 }

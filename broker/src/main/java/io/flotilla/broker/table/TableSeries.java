@@ -1,17 +1,25 @@
 package io.flotilla.broker.table;
 
-import io.flotilla.wire.message.DescribeTablesResponse;
 import io.flotilla.broker.metrics.Family;
-import java.util.List;
 import io.flotilla.broker.metrics.Samples;
 import io.flotilla.broker.metrics.SeriesSource;
+import io.flotilla.wire.message.DescribeTablesResponse;
+import java.util.List;
+
 /** The metrics of the tables that this broker commits to. A value that is unknown has no series. */
 public record TableSeries(Tables tables) implements SeriesSource {
-    private static final Family DELAYED = Family.gauge("flotilla_iceberg_delayed", "1 while the table fails, or lags 10 minutes beyond two commit intervals", "topic");
-    private static final Family LAG_RECORDS = Family.gauge("flotilla_iceberg_lag_records", "Stable offsets that the table lacked after its last commit", "topic");
-    private static final Family LAG_SECONDS = Family.gauge("flotilla_iceberg_lag_seconds", "Time since the table last had every stable record", "topic");
-    private static final Family SKIPPED = Family.gauge("flotilla_iceberg_skipped_offsets", "Offsets that were deleted before the table got them", "topic");
-    private static final Family GAP_AGE = Family.gauge("flotilla_iceberg_gap_age_seconds", "Time since the table last skipped offsets", "topic");
+    private static final Family DELAYED = Family.gauge(
+            "flotilla_iceberg_delayed",
+            "1 while the table fails, or lags 10 minutes beyond two commit intervals",
+            "topic");
+    private static final Family LAG_RECORDS = Family.gauge(
+            "flotilla_iceberg_lag_records", "Stable offsets that the table lacked after its last commit", "topic");
+    private static final Family LAG_SECONDS =
+            Family.gauge("flotilla_iceberg_lag_seconds", "Time since the table last had every stable record", "topic");
+    private static final Family SKIPPED = Family.gauge(
+            "flotilla_iceberg_skipped_offsets", "Offsets that were deleted before the table got them", "topic");
+    private static final Family GAP_AGE =
+            Family.gauge("flotilla_iceberg_gap_age_seconds", "Time since the table last skipped offsets", "topic");
 
     @Override
     public List<Family> families() {

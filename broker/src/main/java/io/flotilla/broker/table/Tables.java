@@ -1,30 +1,28 @@
 package io.flotilla.broker.table;
 
-import io.flotilla.broker.env.Clock;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
-import io.flotilla.broker.config.iceberg.IcebergTopic;
-import java.util.List;
-import io.flotilla.broker.metadata.MetadataImage;
-import java.util.stream.Stream;
-import io.flotilla.wire.message.DescribeTablesResponse.Table;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.iceberg.CatalogSecrets;
 import io.flotilla.broker.config.iceberg.IcebergProperties;
-import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.config.iceberg.IcebergTopic;
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeTablesResponse.Table;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** This broker's {@link TableHost}. Thread-safe. */
 public final class Tables implements TableHost {
@@ -39,15 +37,16 @@ public final class Tables implements TableHost {
 
     private final BrokerConfig config;
     private final Clock clock;
-private final Executor blocking;
+    private final Executor blocking;
     private final Supplier<MetadataImage> metadata;
     private final Replicas replicas;
     private final Map<UUID, Report> reports = new ConcurrentHashMap<>();
 
-    public Tables(BrokerConfig config, Clock clock, Executor blocking, Supplier<MetadataImage> metadata, Replicas replicas) {
+    public Tables(
+            BrokerConfig config, Clock clock, Executor blocking, Supplier<MetadataImage> metadata, Replicas replicas) {
         this.config = config;
         this.clock = clock;
-this.blocking = blocking;
+        this.blocking = blocking;
         this.metadata = metadata;
         this.replicas = replicas;
     }
@@ -90,19 +89,30 @@ this.blocking = blocking;
     List<Table> describe(String name) {
         MetadataImage image = metadata.get();
         Stream<TopicInfo> topics = name.isEmpty() ? image.topics().stream() : Stream.ofNullable(image.topic(name));
-        return topics.filter(topic -> IcebergTopic.of(topic.configs()).isOn() && commitsHere(topic)).map(this::describe).toList();
+        return topics.filter(topic -> IcebergTopic.of(topic.configs()).isOn() && commitsHere(topic))
+                .map(this::describe)
+                .toList();
     }
 
     private Table describe(TopicInfo topic) {
-        String table = IcebergTopic.of(topic.configs()).tableName(topic.name(), config.get(IcebergProperties.NAMESPACE));
+        String table =
+                IcebergTopic.of(topic.configs()).tableName(topic.name(), config.get(IcebergProperties.NAMESPACE));
         Report report = reports.get(topic.id());
         if (report == null || !report.status().table().equals(table)) {
             String problem = metadata.get().featureSupport(config.nodeId()).writesTables()
-                    ? "" : "Broker " + config.nodeId() + " has no catalog. Set iceberg.catalog.uri, or iceberg.mode=off";
+                    ? ""
+                    : "Broker " + config.nodeId() + " has no catalog. Set iceberg.catalog.uri, or iceberg.mode=off";
             return new Table(topic.name(), table, -1, -1, -1, -1, problem);
         }
         TableStatus status = report.status();
-        return new Table(topic.name(), table, status.lagRecords(), ageMs(status.caughtUpMs()), status.skippedOffsets(), ageMs(status.lastGapMs()), problem(report));
+        return new Table(
+                topic.name(),
+                table,
+                status.lagRecords(),
+                ageMs(status.caughtUpMs()),
+                status.skippedOffsets(),
+                ageMs(status.lastGapMs()),
+                problem(report));
     }
 
     private boolean commitsHere(TopicInfo topic) {
@@ -117,7 +127,8 @@ this.blocking = blocking;
         }
         long behindMs = ageMs(Math.max(report.firstMs(), report.status().caughtUpMs()));
         return behindMs > MAX_LAG_MS + 2 * config.get(IcebergProperties.COMMIT_INTERVAL_MS)
-                ? "It has not caught up for " + behindMs / 60_000 + " minutes. If the lag does not shrink, raise iceberg.threads"
+                ? "It has not caught up for " + behindMs / 60_000
+                        + " minutes. If the lag does not shrink, raise iceberg.threads"
                 : "";
     }
 

@@ -28,9 +28,9 @@ class ValidationRulesTest {
 
     private void register(int broker, boolean withRegistry) {
         register(broker, withRegistry, FeatureSupport.ofThisRelease(true));
-}
+    }
 
-private void register(int broker, boolean withRegistry, FeatureSupport release) {
+    private void register(int broker, boolean withRegistry, FeatureSupport release) {
         RegisterBrokerRequest request = RegisterBrokerRequest.builder()
                 .brokerId(broker)
                 .incarnation(100)
@@ -97,14 +97,24 @@ private void register(int broker, boolean withRegistry, FeatureSupport release) 
         reach(5);
         assertThat(create(raw)).contains("none on [1]", "iceberg.catalog.uri");
         var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1);
-        assertThat(controller.run(machine -> machine.restoreTopic(topic("r", raw), restore, false)).errorMessage()).isNull();
+        assertThat(controller
+                        .run(machine -> machine.restoreTopic(topic("r", raw), restore, false))
+                        .errorMessage())
+                .isNull();
 
         register(1, false, withCatalog);
         assertThat(create(raw)).isNull();
         assertThat(set(Map.of("iceberg.mode", "schema"))).contains("schema.registry.listener");
         assertThat(set(Map.of("iceberg.table", "a/../b"))).contains("letters, digits");
-        var internal = CreateTopicsRequest.builder().topics(List.of(topic("__consumer_offsets", raw))).build();
-        assertThat(controller.run(machine -> machine.createTopics(internal)).topics().get(0).errorMessage()).contains("is internal");
+        var internal = CreateTopicsRequest.builder()
+                .topics(List.of(topic("__consumer_offsets", raw)))
+                .build();
+        assertThat(controller
+                        .run(machine -> machine.createTopics(internal))
+                        .topics()
+                        .get(0)
+                        .errorMessage())
+                .contains("is internal");
 
         register(1, false);
         assertThat(set(Map.of("iceberg.mode", "raw", "retention.ms", "5"))).isNull();
@@ -112,7 +122,11 @@ private void register(int broker, boolean withRegistry, FeatureSupport release) 
 
     @Test
     void aLinkLeavesTablesToTheOperator() {
-        MirroredSettings settings = MirroredSettings.of(List.of(DescribeConfigsResponse.Config.builder().name("iceberg.table").value("theirs").configSource(ConfigSource.DYNAMIC_TOPIC_CONFIG.code()).build()));
+        MirroredSettings settings = MirroredSettings.of(List.of(DescribeConfigsResponse.Config.builder()
+                .name("iceberg.table")
+                .value("theirs")
+                .configSource(ConfigSource.DYNAMIC_TOPIC_CONFIG.code())
+                .build()));
         Map<String, String> own = Map.of("iceberg.mode", "raw");
 
         assertThat(settings.appliedTo(own)).isEqualTo(own);

@@ -1,18 +1,21 @@
 package io.flotilla.broker.replica;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
 class TableHoldTest {
     private static final Map<String, String> DELETE = Map.of("retention.ms", "1");
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster(1, Map.of());
 
-    private final Map<String, String> settings = new TreeMap<>(Map.of("segment.bytes", "16384", "iceberg.mode", "raw", "iceberg.hold.ms", "60000"));
+    private final Map<String, String> settings =
+            new TreeMap<>(Map.of("segment.bytes", "16384", "iceberg.mode", "raw", "iceberg.hold.ms", "60000"));
 
     private void set(Map<String, String> more) {
         settings.putAll(more);
@@ -29,7 +32,8 @@ class TableHoldTest {
     }
 
     private void exported(long offset) {
-        cluster.brokersRunning(true).forEach(broker -> cluster.replica(broker).tableHold().exported(offset));
+        cluster.brokersRunning(true)
+                .forEach(broker -> cluster.replica(broker).tableHold().exported(offset));
     }
 
     private long startAfter(long ms) {

@@ -1,34 +1,44 @@
 package io.flotilla.broker.table;
 
-import java.util.ArrayList;
-import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.BrokerSettings;
-import java.io.ByteArrayOutputStream;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.testing.NoLeaks;
-import org.junit.jupiter.api.Order;
-import io.flotilla.broker.model.PartitionId;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
-import io.flotilla.broker.replica.TestTiering;
-import io.flotilla.broker.replica.TestTransactions;
-import io.flotilla.wire.record.TransactionMarker;
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.replica.TestTiering;
+import io.flotilla.broker.replica.TestTransactions;
+import io.flotilla.testing.NoLeaks;
+import io.flotilla.wire.record.TransactionMarker;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class TablesTest {
     private static final UUID ID = TestCluster.topicId(TestCluster.TOPIC);
     private static final BrokerConfig CONFIG = BrokerConfig.of(Map.of(
-            "node.id", "1", "log.dirs", "/data", "iceberg.catalog.uri", "http://127.0.0.1:1", "iceberg.catalog.credential", "app:s3/cret", "iceberg.catalog.warehouse", "lake"));
+            "node.id",
+            "1",
+            "log.dirs",
+            "/data",
+            "iceberg.catalog.uri",
+            "http://127.0.0.1:1",
+            "iceberg.catalog.credential",
+            "app:s3/cret",
+            "iceberg.catalog.warehouse",
+            "lake"));
 
     @Order(1)
     @RegisterExtension
@@ -39,7 +49,12 @@ class TablesTest {
     final TestCluster cluster = new TestCluster(1, Map.of("iceberg.mode", "raw"));
 
     private Tables on(int broker) {
-        return new Tables(CONFIG, cluster.loop, cluster.loop, cluster::image, cluster.broker(broker).replicas());
+        return new Tables(
+                CONFIG,
+                cluster.loop,
+                cluster.loop,
+                cluster::image,
+                cluster.broker(broker).replicas());
     }
 
     private CommittedRecords read(int broker, long offset) {
@@ -110,17 +125,26 @@ class TablesTest {
         metrics.series(List.of(new TableSeries(tables)), 10);
         ByteArrayOutputStream scrape = new ByteArrayOutputStream();
         metrics.write(scrape);
-        assertThat(scrape.toString(StandardCharsets.UTF_8)).contains("flotilla_iceberg_delayed{topic=\"topic\"} 1", "flotilla_iceberg_gap_age_seconds{topic=\"topic\"} 900");
+        assertThat(scrape.toString(StandardCharsets.UTF_8))
+                .contains(
+                        "flotilla_iceberg_delayed{topic=\"topic\"} 1",
+                        "flotilla_iceberg_gap_age_seconds{topic=\"topic\"} 900");
     }
 
     @Test
     void noTextShowsTheCatalogsSecrets() {
-        Exception failure = new CompletionException(new IOException("lake refused s3/cret", new IOException("got s3%2Fcret\nBearer issued-token")));
+        Exception failure = new CompletionException(
+                new IOException("lake refused s3/cret", new IOException("got s3%2Fcret\nBearer issued-token")));
         assertThat(on(1).explain(failure)).isEqualTo("lake refused [hidden]: got [hidden] Bearer [hidden]");
-        assertThat(BrokerSettings.printable(CONFIG)).containsEntry("iceberg.catalog.credential", "[hidden]").containsEntry("iceberg.catalog.warehouse", "lake");
-        assertThat(BrokerSettings.isAlterable(BrokerSettings.find("iceberg.catalog.io-impl"))).isFalse();
+        assertThat(BrokerSettings.printable(CONFIG))
+                .containsEntry("iceberg.catalog.credential", "[hidden]")
+                .containsEntry("iceberg.catalog.warehouse", "lake");
+        assertThat(BrokerSettings.isAlterable(BrokerSettings.find("iceberg.catalog.io-impl")))
+                .isFalse();
         for (String uri : List.of("http://me:s3cret@127.0.0.1", "\"http://127.0.0.1/?token=s3cret\"")) {
-            assertThatThrownBy(() -> BrokerConfig.of(Map.of("node.id", "1", "iceberg.catalog.uri", uri))).hasMessageContaining("iceberg.catalog.uri").hasMessageNotContaining("s3cret");
+            assertThatThrownBy(() -> BrokerConfig.of(Map.of("node.id", "1", "iceberg.catalog.uri", uri)))
+                    .hasMessageContaining("iceberg.catalog.uri")
+                    .hasMessageNotContaining("s3cret");
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.cli.topic;
 
-import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
@@ -14,6 +13,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.mirror.Mirrors;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.CreateTopicsResponse;
@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
             TopicAlterCommand.class,
             TopicTrimCommand.class,
             TopicRestoreCommand.class,
-            VerifyRemoteCommand.class, VerifyTableCommand.class
+            VerifyRemoteCommand.class,
+            VerifyTableCommand.class
         })
 public final class TopicCommand implements Runnable {
     @Spec
@@ -172,7 +173,10 @@ public final class TopicCommand implements Runnable {
             }
             spec.commandLine().getErr().println("warning: the settings are left out; " + e.getMessage());
         }
-        boolean mayHaveTable = settings != null && settings.stream().anyMatch(setting -> setting.name().equals(IcebergTable.MODE) && IcebergTable.isOn(setting.value()));
+        boolean mayHaveTable = settings != null
+                && settings.stream()
+                        .anyMatch(setting ->
+                                setting.name().equals(IcebergTable.MODE) && IcebergTable.isOn(setting.value()));
         IcebergTable table = mayHaveTable ? IcebergTable.of(client, topic).orElse(null) : null;
         TopicFormat format = new TopicFormat(
                 topic, settings, new Mirrors(client).origin(name).orElse(null), table);

@@ -1,6 +1,5 @@
 package io.flotilla.cli.topic;
 
-import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
@@ -9,6 +8,7 @@ import io.flotilla.client.Uuids;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.mirror.MirrorStage;
 import io.flotilla.client.mirror.Mirrors;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.topics.TopicDetails;
 import java.io.PrintWriter;
 import java.util.List;
@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param settings null if the user may not read them
  */
 @NullMarked
-record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings, Mirrors.@Nullable Origin origin, @Nullable IcebergTable table) {
+record TopicFormat(
+        TopicDetails topic,
+        @Nullable List<Configs.Setting> settings,
+        Mirrors.@Nullable Origin origin,
+        @Nullable IcebergTable table) {
     void print(PrintWriter out) {
         out.printf(
                 "Topic %s  id %s  partitions %d  replication factor %d%n",
@@ -87,8 +91,8 @@ record TopicFormat(TopicDetails topic, @Nullable List<Configs.Setting> settings,
                             "stage", Json.name(origin.stage())));
         }
         if (table != null) {
-json.put("iceberg", fields(table));
-}
+            json.put("iceberg", fields(table));
+        }
         return json;
     }
 

@@ -1,6 +1,5 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.ClusterState.Broker;
@@ -8,6 +7,7 @@ import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.BlockedQueue;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeBalanceRequest;
@@ -100,7 +100,8 @@ public final class ClusterInspector {
                 balance,
                 List.copyOf(blockedQueues),
                 List.copyOf(memoryProblems),
-                List.copyOf(mirrorReports), List.copyOf(tables),
+                List.copyOf(mirrorReports),
+                List.copyOf(tables),
                 List.copyOf(unread));
     }
 
@@ -136,7 +137,7 @@ public final class ClusterInspector {
             blockedQueues.addAll(BlockedQueue.on(client, id, address));
             memoryProblems.addAll(memory(id, address));
             mirrorReports.addAll(mirrors(id, address));
-tables.addAll(IcebergTable.on(client, id, address));
+            tables.addAll(IcebergTable.on(client, id, address));
             omitted.put(id, replicas.omitted());
             return new Broker(id, address, true, disks, replicas.replicas(), storeProblem(id, address));
         } catch (ClientException e) {

@@ -1,8 +1,8 @@
 package io.flotilla.client.admin;
 
-import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.BlockedQueue;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeMemoryResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
@@ -33,7 +33,7 @@ public record ClusterState(
         List<BlockedQueue> blockedQueues,
         List<DescribeMemoryResponse.Problem> memoryProblems,
         List<DescribeMirrorsResponse.Link> mirrorReports,
-List<IcebergTable> tables,
+        List<IcebergTable> tables,
         List<String> unread) {
     /** The {@link Partition#leader} of a partition that has none. */
     public static final int NO_LEADER = -1;

@@ -161,7 +161,8 @@ public final class KafkaClient implements AutoCloseable {
             if (right.denial().code() == code) {
                 boolean exports = detail != null && detail.startsWith("iceberg.mode ");
                 throw exports
-                        ? ClientException.denied(doing + " with an Iceberg table", user(), Right.Operation.READ.onTopic(right.name()))
+                        ? ClientException.denied(
+                                doing + " with an Iceberg table", user(), Right.Operation.READ.onTopic(right.name()))
                         : ClientException.denied(doing, user(), right);
             }
         }

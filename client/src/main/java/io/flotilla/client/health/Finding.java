@@ -57,8 +57,12 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         MIRROR_SOURCE_IN_USE(
                 Severity.WARNING, "Move the source's clients, and then delete the link; see docs/start/migration.md."),
         MIRROR_GROUP_SPLIT(Severity.WARNING, "They process records twice. `flotilla mirror status` says what to do."),
-        TABLE_DELAYED(Severity.WARNING, "The brokers keep retrying. Retention waits up to iceberg.hold.ms and iceberg.hold.bytes; see docs/develop/iceberg.md."),
-        TABLE_GAP(Severity.WARNING, "The table continues after the gap, and the broker's log names the offsets. This finding ends after a day."),
+        TABLE_DELAYED(
+                Severity.WARNING,
+                "The brokers keep retrying. Retention waits up to iceberg.hold.ms and iceberg.hold.bytes; see docs/develop/iceberg.md."),
+        TABLE_GAP(
+                Severity.WARNING,
+                "The table continues after the gap, and the broker's log names the offsets. This finding ends after a day."),
         BROKER_BLOCKED(Severity.WARNING, "See docs/operate/balancing.md."),
         NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),

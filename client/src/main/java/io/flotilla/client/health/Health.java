@@ -28,7 +28,8 @@ public record Health(List<Finding> findings) {
             PartitionChecks::queues,
             PartitionChecks::moves,
             PartitionChecks::leaderPreferences,
-            MirrorChecks::links, TableChecks::tables);
+            MirrorChecks::links,
+            TableChecks::tables);
 
     /** The worst finding, in a word. */
     public enum Status {

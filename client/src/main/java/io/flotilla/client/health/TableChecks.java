@@ -3,6 +3,7 @@ package io.flotilla.client.health;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.tables.IcebergTable;
 import java.util.stream.Stream;
+
 /** The findings about Iceberg tables. */
 final class TableChecks {
     /** A gap stays for ever, and the cluster must become healthy again. */
@@ -15,7 +16,8 @@ final class TableChecks {
         for (IcebergTable table : cluster.tables()) {
             String name = "Iceberg table " + table.name() + " of topic " + table.topic();
             if (table.problem() != null) {
-                findings.add(new Finding(Finding.Kind.TABLE_DELAYED, name + " is delayed (" + table.lag() + "): " + table.problem()));
+                findings.add(new Finding(
+                        Finding.Kind.TABLE_DELAYED, name + " is delayed (" + table.lag() + "): " + table.problem()));
             }
             if (table.gapAgeMs() != null && table.gapAgeMs() < MAX_GAP_AGE_MS) {
                 findings.add(new Finding(Finding.Kind.TABLE_GAP, name + " has a gap: " + table.gap()));

@@ -2,17 +2,18 @@ package io.flotilla.client.tables;
 
 import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.TopicDetails;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeTablesRequest;
 import io.flotilla.wire.message.DescribeTablesResponse;
 import java.time.Duration;
-import io.flotilla.wire.frame.HostPort;
-import io.flotilla.client.connection.KafkaClient;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
-import io.flotilla.client.topics.TopicDetails;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of a topic's Iceberg table. What the broker does not know is null.
  *
@@ -21,7 +22,14 @@ import io.flotilla.client.topics.TopicDetails;
  * @param gapAgeMs since the table last skipped offsets
  * @param problem why the table is delayed; null if it is not
  */
-public record IcebergTable(String topic, String name, @Nullable Long lagRecords, @Nullable Long lagMs, @Nullable Long skippedOffsets, @Nullable Long gapAgeMs, @Nullable String problem) {
+public record IcebergTable(
+        String topic,
+        String name,
+        @Nullable Long lagRecords,
+        @Nullable Long lagMs,
+        @Nullable Long skippedOffsets,
+        @Nullable Long gapAgeMs,
+        @Nullable String problem) {
     public static final String MODE = "iceberg.mode";
 
     /** Whether a topic with this value of {@link #MODE} has a table. */
@@ -34,7 +42,9 @@ public record IcebergTable(String topic, String name, @Nullable Long lagRecords,
         Integer leader = topic.partitions().get(0).leader();
         return leader == null
                 ? Optional.empty()
-                : ask(() -> client.call(leader, new DescribeTablesRequest(topic.name()), DescribeTablesResponse.class)).stream().findFirst();
+                : ask(() -> client.call(leader, new DescribeTablesRequest(topic.name()), DescribeTablesResponse.class))
+                        .stream()
+                        .findFirst();
     }
 
     /** Returns the tables that one broker commits to. */
@@ -45,7 +55,14 @@ public record IcebergTable(String topic, String name, @Nullable Long lagRecords,
     private static List<IcebergTable> ask(Supplier<DescribeTablesResponse> call) {
         try {
             return call.get().tables().stream()
-                    .map(table -> new IcebergTable(table.topic(), table.table(), known(table.lagRecords()), known(table.lagMs()), known(table.skippedOffsets()), known(table.gapAgeMs()), table.problem().isEmpty() ? null : table.problem()))
+                    .map(table -> new IcebergTable(
+                            table.topic(),
+                            table.table(),
+                            known(table.lagRecords()),
+                            known(table.lagMs()),
+                            known(table.skippedOffsets()),
+                            known(table.gapAgeMs()),
+                            table.problem().isEmpty() ? null : table.problem()))
                     .toList();
         } catch (ClientException e) {
             // A release without tables closes the connection.
@@ -73,6 +90,8 @@ public record IcebergTable(String topic, String name, @Nullable Long lagRecords,
     public @Nullable String gap() {
         return skippedOffsets == null || gapAgeMs == null
                 ? null
-                : "the topic deleted %s before the table got them, most recently %s ago".formatted(Amounts.count(skippedOffsets, "offset"), Amounts.duration(Duration.ofMillis(gapAgeMs)));
+                : "the topic deleted %s before the table got them, most recently %s ago"
+                        .formatted(
+                                Amounts.count(skippedOffsets, "offset"), Amounts.duration(Duration.ofMillis(gapAgeMs)));
     }
 }

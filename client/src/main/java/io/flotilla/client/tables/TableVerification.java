@@ -1,17 +1,17 @@
 package io.flotilla.client.tables;
 
 import io.flotilla.client.ClientException;
-import java.util.stream.IntStream;
-import io.flotilla.client.connection.KafkaClient;
-import java.util.List;
-import java.util.Map;
-import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.client.Right;
-import java.util.concurrent.TimeUnit;
-import java.util.TreeMap;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.VerifyTableRequest;
 import io.flotilla.wire.message.VerifyTableResponse;
 import io.flotilla.wire.message.VerifyTableResponse.Difference;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** Has a topic's leaders compare their records with its Iceberg table, range by range. Throws {@link ClientException}. For one thread. */
 public final class TableVerification {
@@ -41,9 +41,19 @@ public final class TableVerification {
      * @param compacted rows whose record compaction has removed
      * @param differences at most one of each kind
      */
-    public record Result(int partition, long start, long end, long pending, long equal, long compacted, List<Difference> differences) {
+    public record Result(
+            int partition,
+            long start,
+            long end,
+            long pending,
+            long equal,
+            long compacted,
+            List<Difference> differences) {
         public long count(String kind) {
-            return differences.stream().filter(each -> each.kind().equals(kind)).mapToLong(Difference::count).sum();
+            return differences.stream()
+                    .filter(each -> each.kind().equals(kind))
+                    .mapToLong(Difference::count)
+                    .sum();
         }
     }
 
@@ -56,7 +66,9 @@ public final class TableVerification {
     /** Compares the partitions in turn, each as far as the table had it when its turn came. */
     public List<Result> run() {
         int partitions = client.topic(topic, false).partitions().size();
-        return IntStream.range(0, partitions).mapToObj(partition -> verify(partition, partitions)).toList();
+        return IntStream.range(0, partitions)
+                .mapToObj(partition -> verify(partition, partitions))
+                .toList();
     }
 
     private Result verify(int partition, int partitions) {
@@ -71,10 +83,15 @@ public final class TableVerification {
             equal += range.equal();
             totalEqual += range.equal();
             compacted += range.compacted();
-            range.differences().forEach(found -> differences.merge(found.kind(), found, (a, b) -> new Difference(a.kind(), a.count() + b.count(), a.firstOffset())));
+            range.differences()
+                    .forEach(found -> differences.merge(
+                            found.kind(),
+                            found,
+                            (a, b) -> new Difference(a.kind(), a.count() + b.count(), a.firstOffset())));
             long next = range.nextOffset();
             boolean done = next >= Math.min(end, range.tableOffset());
-            progress.compared((partition + (done ? 1 : (double) (next - start) / (end - start))) / partitions, totalEqual);
+            progress.compared(
+                    (partition + (done ? 1 : (double) (next - start) / (end - start))) / partitions, totalEqual);
             if (done) {
                 return new Result(partition, start, next, pending, equal, compacted, List.copyOf(differences.values()));
             }
@@ -84,7 +101,8 @@ public final class TableVerification {
 
     private VerifyTableResponse compare(int partition, long offset, long end) {
         long startNanos = System.nanoTime();
-        VerifyTableResponse range = client.retrying(() -> ask(new VerifyTableRequest(topic, partition, offset, rangeOffsets, end)));
+        VerifyTableResponse range =
+                client.retrying(() -> ask(new VerifyTableRequest(topic, partition, offset, rangeOffsets, end)));
         long tookNanos = System.nanoTime() - startNanos;
         if (tookNanos > 6 * RANGE_NANOS) {
             rangeOffsets = Math.max(MIN_RANGE, rangeOffsets / 2);
@@ -101,7 +119,11 @@ public final class TableVerification {
                 .findFirst()
                 .orElseThrow(() -> ClientException.fatal("topic " + topic + " was replaced meanwhile"));
         VerifyTableResponse response = client.call(leader, request, VerifyTableResponse.class, RANGE_TIMEOUT_MS);
-        client.check(response.errorCode(), "verifying the table of " + topic + "-" + request.partition(), response.errorMessage(), Right.Operation.READ.onTopic(topic));
+        client.check(
+                response.errorCode(),
+                "verifying the table of " + topic + "-" + request.partition(),
+                response.errorMessage(),
+                Right.Operation.READ.onTopic(topic));
         return response;
     }
 }

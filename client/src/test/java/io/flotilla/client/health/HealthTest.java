@@ -1,6 +1,5 @@
 package io.flotilla.client.health;
 
-import io.flotilla.client.tables.IcebergTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.client.admin.ClusterState;
@@ -9,6 +8,7 @@ import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.client.mirror.MirrorAnswers;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
@@ -244,7 +244,16 @@ class HealthTest {
                         storeProblems.get(id)))
                 .toList();
         return new ClusterState(
-                "id", brokers, metadata, List.of(partitions), Optional.empty(), List.of(), memory, mirrors, tables, unread);
+                "id",
+                brokers,
+                metadata,
+                List.of(partitions),
+                Optional.empty(),
+                List.of(),
+                memory,
+                mirrors,
+                tables,
+                unread);
     }
 
     private static Replica.Builder open() {

@@ -1,6 +1,5 @@
 package io.flotilla.console.topics;
 
-import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.BrokerConfigs;
@@ -8,6 +7,7 @@ import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.mirror.MirrorStage;
 import io.flotilla.client.mirror.Mirrors;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
@@ -43,7 +43,7 @@ public final class TopicPage {
             Paging<TopicDetails.Partition> partitions,
             Part<Readers> readers,
             Mirrors.@Nullable Origin mirror,
-@Nullable IcebergTable table,
+            @Nullable IcebergTable table,
             TopicRules rules,
             List<Integer> up) {
         public boolean isTiered() {
@@ -88,11 +88,11 @@ public final class TopicPage {
         List<TopicDetails.Partition> shown =
                 numbers.items().stream().map(topic.partitions()::get).toList();
         List<Integer> up = new BrokerConfigs(visit.client()).brokers();
-TopicRules rules = TopicRules.of(visit, name);
-IcebergTable table = rules.hasTable() ? IcebergTable.of(visit.client(), topic).orElse(null) : null;
+        TopicRules rules = TopicRules.of(visit, name);
+        IcebergTable table =
+                rules.hasTable() ? IcebergTable.of(visit.client(), topic).orElse(null) : null;
         return visit.page(
-                "topics/topic",
-                new Model(topic, numbers.with(shown), readers, mirror(visit, topic), table, rules, up));
+                "topics/topic", new Model(topic, numbers.with(shown), readers, mirror(visit, topic), table, rules, up));
     }
 
     private static Mirrors.@Nullable Origin mirror(Visit visit, TopicDetails topic) {

@@ -1,9 +1,9 @@
 package io.flotilla.console.topics;
 
-import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Configs;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Visit;
@@ -26,7 +26,8 @@ public record TopicRules(Map<String, String> settings) {
     private static final String RETENTION_BYTES = "retention.bytes";
     private static final String TIERED = "remote.storage.enable";
     private static final String PROTECTED = "deletion.protection";
-    private static final List<String> NAMES = List.of(POLICY, RETENTION_MS, RETENTION_BYTES, TIERED, PROTECTED, IcebergTable.MODE);
+    private static final List<String> NAMES =
+            List.of(POLICY, RETENTION_MS, RETENTION_BYTES, TIERED, PROTECTED, IcebergTable.MODE);
 
     static TopicRules of(Visit visit, String topic) {
         return visit.may().onTopic(Operation.DESCRIBE_CONFIGS, topic)
@@ -82,8 +83,8 @@ public record TopicRules(Map<String, String> settings) {
     }
 
     boolean hasTable() {
-return IcebergTable.isOn(settings.get(IcebergTable.MODE));
-}
+        return IcebergTable.isOn(settings.get(IcebergTable.MODE));
+    }
 
     public boolean isTiered() {
         return Boolean.parseBoolean(settings.get(TIERED));

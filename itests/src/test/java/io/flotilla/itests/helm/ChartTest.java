@@ -90,7 +90,8 @@ class ChartTest {
                 .isEqualTo(8081);
         assertThat(chart.refusal("properties: {console.schema.registry.basic.auth.user.info: 'a:b'}"))
                 .contains("is a secret");
-        assertThat(chart.refusal("properties: {iceberg.catalog.s3.secret-access-key: a}")).contains("FLOTILLA_ICEBERG_CATALOG_S3_SECRET___ACCESS___KEY");
+        assertThat(chart.refusal("properties: {iceberg.catalog.s3.secret-access-key: a}"))
+                .contains("FLOTILLA_ICEBERG_CATALOG_S3_SECRET___ACCESS___KEY");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.flotilla.registry.validation;
 
-import java.util.function.IntFunction;
-import java.util.Optional;
 import static io.flotilla.broker.config.properties.SubjectStrategy.RECORD_NAME;
 import static io.flotilla.broker.config.properties.SubjectStrategy.TOPIC_NAME;
 import static io.flotilla.broker.config.properties.SubjectStrategy.TOPIC_RECORD_NAME;
@@ -34,8 +32,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,7 +1,5 @@
 package io.flotilla.wire.frame;
 
-import io.flotilla.wire.message.DescribeTablesRequest;
-import io.flotilla.wire.message.VerifyTableRequest;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddRaftVoterRequest;
@@ -47,6 +45,7 @@ import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeTablesRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
@@ -117,6 +116,7 @@ import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.VerifyBackupRequest;
 import io.flotilla.wire.message.VerifyRemoteRequest;
+import io.flotilla.wire.message.VerifyTableRequest;
 import io.flotilla.wire.message.WriteShareStateRequest;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.netty.buffer.ByteBuf;
@@ -238,10 +238,10 @@ public enum ApiKey {
     DESCRIBE_CLIENT_METRICS(DescribeClientMetricsRequest.API),
     READ_STATE_LOG(ReadStateLogRequest.API),
     APPEND_STATE_LOG(AppendStateLogRequest.API),
-    EXPORT_TABLE(ExportTableRequest.API),
     DESCRIBE_MEMORY(DescribeMemoryRequest.API),
     LIST_IDLE_GROUPS(ListIdleGroupsRequest.API),
     EXPLAIN_ACCESS(ExplainAccessRequest.API),
+    EXPORT_TABLE(ExportTableRequest.API),
     DESCRIBE_TABLES(DescribeTablesRequest.API),
     VERIFY_TABLE(VerifyTableRequest.API);
 

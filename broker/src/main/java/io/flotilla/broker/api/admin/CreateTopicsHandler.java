@@ -78,7 +78,8 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
     }
 
     private static boolean lacksRead(RequestContext context, CreateTopicsRequest.Topic topic) {
-        return IcebergRules.exports(topic) && !context.permissions().has(Operation.READ, ResourceType.TOPIC, topic.name());
+        return IcebergRules.exports(topic)
+                && !context.permissions().has(Operation.READ, ResourceType.TOPIC, topic.name());
     }
 
     /** Removes the settings of the topics whose configuration the sender may not describe. */
@@ -106,7 +107,10 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
                         .map(topic -> Topic.builder()
                                 .name(topic.name())
                                 .errorCode(error.code())
-                                .errorMessage(error == ErrorCode.TOPIC_AUTHORIZATION_FAILED && lacksRead(context, topic) ? IcebergRules.NEEDS_READ : message)
+                                .errorMessage(
+                                        error == ErrorCode.TOPIC_AUTHORIZATION_FAILED && lacksRead(context, topic)
+                                                ? IcebergRules.NEEDS_READ
+                                                : message)
                                 .build())
                         .toList())
                 .build();

@@ -18,7 +18,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class IcebergRules {
     /** Flotilla's commands tell this denial from others by its first word. */
-    public static final String NEEDS_READ = "iceberg.mode and iceberg.table export the records, so they need READ on the topic";
+    public static final String NEEDS_READ =
+            "iceberg.mode and iceberg.table export the records, so they need READ on the topic";
 
     private IcebergRules() {}
 
@@ -41,9 +42,7 @@ public final class IcebergRules {
                 ? redirected || next.mode() != old.mode()
                 : redirected && !next.table().isEmpty();
         if (exports && !sender.check(Operation.READ, ResourceType.TOPIC, topic)) {
-            throw new Refusal(
-                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                    NEEDS_READ);
+            throw new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, NEEDS_READ);
         }
     }
 
