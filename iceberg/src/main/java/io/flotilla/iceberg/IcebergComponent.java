@@ -6,6 +6,7 @@ import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.Handler;
@@ -37,6 +38,9 @@ final class IcebergComponent implements Component {
     /** Commits mostly wait for the network. */
     private static final int COMMIT_THREADS_PER_EXPORT_THREAD = 2;
 
+    /** An estimate for parsing a table's metadata. */
+    private static final int HEAP_BYTES_PER_JSON_BYTE = 6;
+
     private final BrokerCore core;
     private final EventLoop loop;
     private final CatalogClient catalog;
@@ -58,6 +62,7 @@ final class IcebergComponent implements Component {
                 core.scheduler().pool("iceberg-commit", COMMIT_THREADS_PER_EXPORT_THREAD * threads),
                 core.clock(),
                 core.config().get(IcebergProperties.COMMIT_INTERVAL_MS),
+                core.memory().pool(Pool.ICEBERG).maxBytes() / HEAP_BYTES_PER_JSON_BYTE,
                 failure -> core.tables().explain(failure));
         this.leadership =
                 PeriodicTask.every(loop, Math.min(LEADERSHIP_POLL_MS, commits.intervalMs()), () -> topics.values()

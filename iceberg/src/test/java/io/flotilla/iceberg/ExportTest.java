@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
+import org.apache.iceberg.inmemory.InMemoryFileIO;
+import org.apache.iceberg.io.OutputFile;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -24,9 +26,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** What a topic's life does to its table, on two brokers. */
+@Tag("full")
 final class ExportTest {
     private static final Map<String, String> RAW = Map.of("iceberg.mode", "raw");
     private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(Committer.class);
@@ -34,13 +39,29 @@ final class ExportTest {
 
     private static TableCluster cluster;
 
+    /** Refuses new files whose names end in a suffix. */
+    public static final class Store extends InMemoryFileIO {
+        private static final long serialVersionUID = 1;
+        static volatile String refused;
+
+        @Override
+        public OutputFile newOutputFile(String location) {
+            String suffix = refused;
+            if (suffix != null && location.endsWith(suffix)) {
+                throw new IllegalStateException("the store is full");
+            }
+            return super.newOutputFile(location);
+        }
+    }
+
     @BeforeAll
     static void start() throws Exception {
         WARNINGS.list = new CopyOnWriteArrayList<>();
         WARNINGS.start();
         LOGGER.setLevel(Level.WARN);
         LOGGER.addAppender(WARNINGS);
-        cluster = new TableCluster(2, Map.of("log.cleaner.backoff.ms", "100"));
+        cluster = new TableCluster(
+                2, Map.of("log.cleaner.backoff.ms", "100", "iceberg.catalog.io-impl", Store.class.getName()));
     }
 
     @AfterAll
@@ -70,7 +91,6 @@ final class ExportTest {
     }
 
     @Test
-    @Tag("full")
     void followsAddedPartitionsAndMovedReplicas() throws Exception {
         createWithThreeRows("growing");
         cluster.admin
@@ -97,7 +117,6 @@ final class ExportTest {
     }
 
     @Test
-    @Tag("full")
     void reportsWhatWasDeletedWhileOffAndContinues() throws Exception {
         createWithThreeRows("paused");
         cluster.catalog.setAway(true);
@@ -119,7 +138,6 @@ final class ExportTest {
     }
 
     @Test
-    @Tag("full")
     void compactionWaitsForTheTableAndLeavesNoGap() throws Exception {
         cluster.catalog.setAway(true);
         cluster.createTopic(
@@ -136,7 +154,6 @@ final class ExportTest {
     }
 
     @Test
-    @Tag("full")
     void aTableServesOneTopic() throws Exception {
         createWithThreeRows("page_views");
         cluster.admin.deleteTopics(List.of("page_views")).all().get();
@@ -151,7 +168,6 @@ final class ExportTest {
     }
 
     @Test
-    @Tag("full")
     void aBatchOfManyDaysTakesSeveralCommits() throws Exception {
         cluster.createTopic("history", Map.of("retention.ms", "-1"));
         try (var producer = cluster.producer(Map.of("linger.ms", 10_000))) {
@@ -165,7 +181,6 @@ final class ExportTest {
     }
 
     @Test
-    @Tag("full")
     void manyTopicsShareTheThreads() throws Exception {
         List<String> topics =
                 range(0, 30).stream().map(number -> "many" + number).toList();
@@ -180,6 +195,17 @@ final class ExportTest {
             cluster.awaitRows("flotilla." + topic, 0, List.of(0L));
         }
         cluster.admin.deleteTopics(topics).all().get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"parquet", "avro"})
+    void aStoreThatRefusesDataOrManifestsLosesNoRow(String kind) throws Exception {
+        createWithThreeRows(kind);
+        Store.refused = kind;
+        produce(kind, 0, 3);
+        awaitWarning("flotilla." + kind, "the store is full");
+        Store.refused = null;
+        cluster.awaitRows("flotilla." + kind, 0, range(0, 6));
     }
 
     private static void createWithThreeRows(String topic) throws Exception {

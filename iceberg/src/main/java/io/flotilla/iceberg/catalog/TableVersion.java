@@ -16,6 +16,7 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.relocated.com.google.common.collect.Iterables;
 import org.apache.iceberg.relocated.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.iceberg.util.JsonUtil;
 
@@ -30,6 +31,11 @@ record TableVersion(Table table, Progress progress) implements Tables.Version {
     public long committedMs() {
         Snapshot current = table.currentSnapshot();
         return current == null ? -1 : current.timestampMillis();
+    }
+
+    @Override
+    public int snapshotCount() {
+        return Iterables.size(table.snapshots());
     }
 
     @Override

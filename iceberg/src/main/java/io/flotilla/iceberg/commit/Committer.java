@@ -1,5 +1,6 @@
 package io.flotilla.iceberg.commit;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.flotilla.broker.env.Clock;
@@ -44,15 +45,22 @@ public final class Committer {
     private static final long MAX_ROUND_MS = 30_000;
 
     private static final int MAX_CONFLICTS = 3;
+    private static final long SLOW_INTERVAL_MINUTES = 30;
 
     /**
      * What all committers of a broker share.
      *
      * @param executor runs the calls that block
+     * @param maxMetadataBytes a table with more commits rarely, so that a lack of upkeep does not soon fill the heap
      * @param explain words a failure for an operator, without secrets
      */
     public record Context(
-            Tables tables, Executor executor, Clock clock, long intervalMs, Function<Throwable, String> explain) {}
+            Tables tables,
+            Executor executor,
+            Clock clock,
+            long intervalMs,
+            long maxMetadataBytes,
+            Function<Throwable, String> explain) {}
 
     private final Target target;
     private final Brokers brokers;
@@ -167,14 +175,25 @@ public final class Committer {
                     .orElse(caughtUpMs);
         }
         backlog = unfinished || behind > 0;
-        String cause = current.problem();
+        return pauseAfter(current, !reached.equals(current.start));
+    }
+
+    /** Updates the problem, and returns the milliseconds until the next round. */
+    private long pauseAfter(Round ended, boolean advanced) {
+        String cause = ended.problem();
         if (cause != null) {
-            return delayed(cause);
+            long retryMs = delayed(cause);
+            return advanced && ended.wasCutShort() ? MIN_POLL_MS : retryMs;
         }
-        if (!unfinished || !reached.equals(current.start)) {
+        long intervalMs = context.intervalMs();
+        if (ended.metadataBytes() > context.maxMetadataBytes()) {
+            intervalMs = Math.max(intervalMs, MINUTES.toMillis(SLOW_INTERVAL_MINUTES));
+            setProblem("The table has " + ended.snapshotCount + " snapshots, so it gets rows only every "
+                    + SLOW_INTERVAL_MINUTES + " minutes. Expire its snapshots");
+        } else if (advanced || ended.pending().isEmpty()) {
             recovered();
         }
-        return backlog ? MIN_POLL_MS : Math.max(0, context.intervalMs() - ageMs(current));
+        return backlog ? MIN_POLL_MS : Math.max(0, intervalMs - ageMs(ended));
     }
 
     /** Appends the exports that continue the table, and returns its progress after that. */
@@ -251,12 +270,17 @@ public final class Committer {
     /** Returns the milliseconds until the retry. One failed round is no problem yet: any election can cause it. */
     private long delayed(String cause) {
         if (++failedRounds > 1) {
-            if (problem == null && !stopped) {
-                LOG.warn("Table {} of topic {} is delayed: {}", target.table(), target.topic(), cause);
-            }
-            problem = cause;
+            setProblem(cause);
         }
         return Math.min(context.intervalMs(), failedRounds * RETRY_STEP_MS);
+    }
+
+    /** Logs only the first cause, because its wording may change with every attempt. */
+    private void setProblem(String cause) {
+        if (problem == null && !stopped) {
+            LOG.warn("Table {} of topic {} is delayed: {}", target.table(), target.topic(), cause);
+        }
+        problem = cause;
     }
 
     private void recovered() {

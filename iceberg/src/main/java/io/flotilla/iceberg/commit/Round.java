@@ -16,9 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /** What a committer collects from the leaders for one commit. Not thread-safe. */
 final class Round {
+    private static final long SNAPSHOT_BYTES = 1_000;
+    private static final long OFFSET_BYTES = 10;
+
     final UUID tableId;
     final Progress start;
     final long startedNanos;
+    final int snapshotCount;
 
     private final int partitions;
 
@@ -35,6 +39,7 @@ final class Round {
         this.tableId = table.tableId();
         this.start = table.progress();
         this.startedNanos = startedNanos;
+        this.snapshotCount = table.snapshotCount();
         this.partitions = brokers.partitions();
         for (int partition = 0; partition < partitions; partition++) {
             var leader = brokers.leader(partition);
@@ -78,6 +83,18 @@ final class Round {
         return stableOffsets.entrySet().stream()
                 .mapToLong(end -> Math.max(0, end.getValue() - Math.max(0, progress.offset(end.getKey()))))
                 .sum();
+    }
+
+    /** Whether an export made progress, but ended before its partition did. */
+    boolean wasCutShort() {
+        return exports.keySet().stream()
+                .flatMap(List::stream)
+                .anyMatch(range -> range.from() < range.to() && range.to() < range.stableOffset());
+    }
+
+    /** About how large the table's metadata is as JSON. Each snapshot lists all partitions' offsets. */
+    long metadataBytes() {
+        return snapshotCount * (SNAPSHOT_BYTES + OFFSET_BYTES * partitions);
     }
 
     boolean coversAllPartitions() {

@@ -20,6 +20,8 @@ public interface Tables {
         /** When the current snapshot was committed, since the epoch; -1 without one. */
         long committedMs();
 
+        int snapshotCount();
+
         /**
          * Adds the files and stores the progress in one step, if the table's current snapshot is still this version's. After an
          * exception, the commit may have happened or may yet happen.

@@ -19,7 +19,7 @@ import io.flotilla.wire.message.ExportTableResponse.File;
 import io.flotilla.wire.message.ExportTableResponse.Range;
 import io.flotilla.wire.record.Record;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
@@ -111,12 +111,13 @@ public final class Exporter {
     }
 
     private void copyAll() {
-        List<Cursor> behind =
-                new ArrayList<>(cursors.stream().filter(Cursor::isBehind).toList());
-        // Otherwise the first partition could use up the files of every job.
-        Collections.rotate(behind, (int) core.clock().millis());
+        List<Cursor> behind = cursors.stream()
+                .filter(Cursor::isBehind)
+                .sorted(Comparator.comparingLong(cursor -> cursor.end - cursor.next))
+                .toList();
         long deadline = core.clock().nanoTime() + MAX_JOB_NANOS;
-        // Each gets an equal share of the time that is left.
+        // Each gets an equal share of the time that is left. Those that need least go first, and leave theirs to the
+        // others.
         for (int i = 0; i < behind.size(); i++) {
             long now = core.clock().nanoTime();
             behind.get(i).copyUntil(now + (deadline - now) / (behind.size() - i));

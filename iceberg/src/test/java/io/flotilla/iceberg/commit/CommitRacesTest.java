@@ -40,6 +40,7 @@ final class CommitRacesTest {
     private final CatalogClient client = new CatalogClient(server.clientProperties());
 
     private UUID topicId = new UUID(1, 1);
+    private long maxMetadataBytes = Long.MAX_VALUE;
     private volatile long logEnd;
 
     CommitRacesTest() throws IOException {
@@ -142,6 +143,21 @@ final class CommitRacesTest {
         assertThat(rows()).isEqualTo(100);
     }
 
+    @Test
+    void tooManySnapshotsSlowTheCommitsUntilTheyExpire() throws IOException {
+        maxMetadataBytes = 1_500;
+        Committer committer = commitUpTo(200);
+        logEnd = 300;
+        assertThat(committer.step()).isCompletedWithValue(1_800_000L);
+        assertThat(committer.status().problem()).contains("2 snapshots");
+        assertThat(rows()).isEqualTo(300);
+
+        expireOurSnapshots();
+        assertThat(committer.step()).isCompletedWithValue(1_000L);
+        assertThat(committer.status().problem()).isNull();
+        assertThat(table().snapshots()).as("an idle round commits nothing").hasSize(1);
+    }
+
     private void assertStops(String cause) throws IOException {
         Committer committer = commitUpTo(300);
         committer.step().join();
@@ -181,7 +197,8 @@ final class CommitRacesTest {
         return new Committer(
                 new Target(topicId, "orders", TABLE, false),
                 new OneLeader(),
-                new Committer.Context(client, Runnable::run, new ManualClock(), 1000, Throwable::toString));
+                new Committer.Context(
+                        client, Runnable::run, new ManualClock(), 1000, maxMetadataBytes, Throwable::toString));
     }
 
     /** Exports at once, to a file that exists only as metadata. */

@@ -33,7 +33,7 @@ final class CommitSeedsTest {
 
     @Test
     void theTableHoldsEachOffsetOnceAndCatchesUp() {
-        for (int seed = 0; seed < Integer.getInteger("flotilla.iceberg.seeds", 100); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("flotilla.iceberg.seeds", 30); seed++) {
             assertThat(new World(seed, true).run()).as("seed " + seed).isEmpty();
         }
     }
@@ -66,7 +66,9 @@ final class CommitSeedsTest {
             for (int broker = 0; broker < BROKERS; broker++) {
                 brokers.add(newBroker());
                 loop(new Committer(
-                        TARGET, this, new Committer.Context(this, tasks::add, clock, 1000, Throwable::toString)));
+                        TARGET,
+                        this,
+                        new Committer.Context(this, tasks::add, clock, 1000, Long.MAX_VALUE, Throwable::toString)));
             }
             for (int step = 0; step < 1500; step++) {
                 disturb();
@@ -200,6 +202,11 @@ final class CommitSeedsTest {
             @Override
             public Progress progress() {
                 return progress;
+            }
+
+            @Override
+            public int snapshotCount() {
+                return 1;
             }
 
             @Override

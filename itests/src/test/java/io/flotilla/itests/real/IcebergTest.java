@@ -99,6 +99,7 @@ final class IcebergTest {
 
         List<JsonNode> consumed = records("consume");
         assertThat(consumed).hasSize(FORMATS.size() * 5 * RUN);
+        FORMATS.forEach(this::verifyTable);
         store.signal("STOP");
         assertThat(cluster.stop(committer)).as("a stop while the catalog hangs").isZero();
         store.signal("CONT");
@@ -144,7 +145,12 @@ final class IcebergTest {
             assertThat(pyIceberg("orders"))
                     .map(row -> row.path("bytes").asText())
                     .containsExactlyInAnyOrder(values);
+            verifyTable("orders");
         }
+    }
+
+    private void verifyTable(String topic) {
+        new Cli(clients).run("topic verify-table " + topic).orFail();
     }
 
     private void startCluster(URI uri) throws IOException {
