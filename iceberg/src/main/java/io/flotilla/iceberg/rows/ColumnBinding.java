@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.avro.util.Utf8;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
@@ -148,6 +149,10 @@ final class ColumnBinding {
                 : column.typeId().name().toLowerCase(Locale.ROOT);
         Unfit unfit = new Unfit("its column has the type " + columnType + ", which cannot hold this "
                 + (own == null ? "nested value" : own));
+        if (type == Scalar.STRING && column.equals(own)) {
+            // Parquet hashes and compares these as arrays, but Strings through a ByteBuffer.
+            return value -> new Utf8(((String) value).getBytes(UTF_8));
+        }
         if (type instanceof Scalar && column.equals(own)) {
             return value -> value;
         }
@@ -160,7 +165,7 @@ final class ColumnBinding {
         if (type == Scalar.BYTES && column.typeId() == Type.TypeID.STRING) {
             return value -> {
                 ByteBuf bytes = Unpooled.wrappedBuffer((ByteBuffer) value);
-                return ByteBufUtil.isText(bytes, UTF_8) ? bytes.toString(UTF_8) : unfit;
+                return ByteBufUtil.isText(bytes, UTF_8) ? new Utf8(ByteBufUtil.getBytes(bytes)) : unfit;
             };
         }
         return value -> unfit;

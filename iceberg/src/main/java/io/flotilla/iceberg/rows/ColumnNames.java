@@ -21,6 +21,8 @@ final class ColumnNames {
 
     private static final String COMMENT = "Field: ";
     private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{Nd}_]|[^\\x{0}-\\x{FFFF}]");
+    /** Iceberg names the parts of maps and lists so, and cannot query a table that has them in another case too. */
+    private static final Set<String> PATH_STEPS = Set.of("key", "value", "element");
     /** Glue allows 255 characters. */
     private static final int MAX_NAME_CHARS = 240;
 
@@ -91,9 +93,12 @@ final class ColumnNames {
         }
     }
 
-    private static String candidate(DataType.Field field, int attempt) {
+    private String candidate(DataType.Field field, int attempt) {
         String start = field.name().substring(0, Math.min(field.name().length(), MAX_NAME_CHARS));
         String name = PUNCTUATION.matcher(start).replaceAll("_");
+        if (!topLevel && PATH_STEPS.contains(lowerCase(name))) {
+            name = lowerCase(name);
+        }
         return (name.isEmpty() || Character.isDigit(name.charAt(0)) ? "_" : "")
                 + name
                 + (attempt == 1 ? "" : "_" + attempt);

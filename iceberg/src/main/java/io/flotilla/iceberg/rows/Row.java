@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import org.apache.avro.util.Utf8;
 import org.apache.iceberg.StructLike;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,9 @@ final class Row implements StructLike {
             return 4;
         }
         long bytes = 32;
-        if (value instanceof String text) {
+        if (value instanceof Utf8 text) {
+            bytes += 16L + text.getByteLength();
+        } else if (value instanceof String text) {
             bytes += 16 + 2L * text.length();
         } else if (value instanceof ByteBuffer buffer) {
             bytes += 48L + buffer.remaining();

@@ -93,6 +93,7 @@ class TypeMappingTest {
             {'type':'object','additionalProperties':{'type':'boolean'}} | {'a':true} | map<string, boolean> | {a=true}
             {'properties':{'a':{'type':'integer'}}} | {'a':1,'b':2} | struct<a: long> | (1) +bytes
             {'anyOf':[{'properties':{'a':{'const':1}}},{'properties':{'b':{}}}]} | {'b':[]} | struct<a: long, b: string> | (null, [])
+            {'type':'object','additionalProperties':{'properties':{'Value':{}}}} | {'a':{'Value':1}} | map<string, struct<value: string>> | {a=(1)}
             {'$ref':'#'} | {'f':{}} | string | {'f':{}}
             """)
     void json(String type, String value, String column, String stored) throws Exception {

@@ -9,10 +9,8 @@ import com.google.protobuf.WireFormat;
 import io.flotilla.schemas.model.InvalidDataException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -29,7 +27,6 @@ final class PayloadCheck {
     private final PayloadTypes types;
     private final int maxDepth;
     private final List<FieldDescriptor> path = new ArrayList<>();
-    private final Map<Descriptor, List<FieldDescriptor>> required = new HashMap<>();
     private long weight;
     private boolean asDeclared = true;
 
@@ -69,9 +66,7 @@ final class PayloadCheck {
             throw new InvalidProtocolBufferException("the value is nested deeper than " + maxDepth + " levels");
         }
         weight += MESSAGE_WEIGHT + type.toProto().getFieldCount() / 4;
-        List<FieldDescriptor> needed = required.computeIfAbsent(type, key -> key.getFields().stream()
-                .filter(FieldDescriptor::isRequired)
-                .toList());
+        List<FieldDescriptor> needed = types.requiredFields(type);
         Set<FieldDescriptor> missing = needed.isEmpty() ? Set.of() : new HashSet<>(needed);
         boolean isAny = PayloadTypes.isAny(type);
         String anyUrl = "";

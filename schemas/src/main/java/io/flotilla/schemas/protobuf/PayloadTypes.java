@@ -5,10 +5,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.util.JsonFormat.TypeRegistry;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The messages and extensions that a schema's payloads can hold, from its file and all imports. Immutable. */
+/** The messages and extensions that a schema's payloads can hold, from its file and all imports. Thread-safe. */
 final class PayloadTypes {
     /** The member of an {@code Any} in JSON that holds its type's URL. */
     static final String TYPE_MEMBER = "@type";
@@ -26,11 +29,19 @@ final class PayloadTypes {
     /** Whether no payload can hold an {@code Any} or an extension. */
     final boolean plain;
 
+    private final Map<Descriptor, List<FieldDescriptor>> required = new ConcurrentHashMap<>();
+
     PayloadTypes(FileDescriptor file) {
         Symbols symbols = Symbols.transitive(file);
         messages = TypeRegistry.newBuilder().add(file.getMessageTypes()).build();
         extensions = symbols.registry();
         plain = messages.find(ANY) == null && !symbols.extendsData();
+    }
+
+    List<FieldDescriptor> requiredFields(Descriptor type) {
+        return required.computeIfAbsent(type, key -> key.getFields().stream()
+                .filter(FieldDescriptor::isRequired)
+                .toList());
     }
 
     @Nullable
