@@ -52,6 +52,7 @@ class TypeMappingTest {
             fixed64 | '18446744073709551615' | decimal(20, 0) | 18446744073709551615
             repeated E | ['A',9] | list<string> | [A, 9]
             map<uint32, bytes> | {'1':'AQ=='} | map<long, binary> | {1=0x01}
+            repeated Choice | [{'a':1},{}] | list<struct<a: long, b: string>> | [(1, null), (null, null)]
             Choice | {'b':''} | struct<a: long, b: string> | (null, )
             M | {'f':{}} | string | {'f':{}}
             google.protobuf.Timestamp | '1970-01-01T00:00:01.000002Z' | timestamptz | 1000002
@@ -94,6 +95,7 @@ class TypeMappingTest {
             {'properties':{'a':{'type':'integer'}}} | {'a':1,'b':2} | struct<a: long> | (1) +bytes
             {'anyOf':[{'properties':{'a':{'const':1}}},{'properties':{'b':{}}}]} | {'b':[]} | struct<a: long, b: string> | (null, [])
             {'type':'object','additionalProperties':{'properties':{'Value':{}}}} | {'a':{'Value':1}} | map<string, struct<value: string>> | {a=(1)}
+            {'type':'array','items':{'properties':{'a':{'type':'integer'}}}} | [{'a':1},{},null] | list<struct<a: long>> | [(1), (null), null]
             {'$ref':'#'} | {'f':{}} | string | {'f':{}}
             """)
     void json(String type, String value, String column, String stored) throws Exception {

@@ -84,7 +84,8 @@ final class TypedJson extends TypedReader {
                         JsonNode::longValue);
             case FRACTION -> expecting("a number", JsonNode::isNumber, Scalar.DOUBLE, this::number);
             case STRING -> string(parts);
-            case ARRAY -> nested(children(parts, "items"), 1, () -> array(parts), asText.conversion());
+            case ARRAY ->
+                nested(List.of("array", children(parts, "items")), 1, () -> array(parts), asText.conversion());
             case OBJECT -> object(parts);
             case NULL -> asText;
         };
@@ -158,7 +159,7 @@ final class TypedJson extends TypedReader {
             List<Node> values = children(parts, "additionalProperties", "patternProperties");
             return values.stream().allMatch(Node::isTrue)
                     ? asText
-                    : nested(values, 2, () -> map(values), asText.conversion());
+                    : nested(List.of("map", values), 2, () -> map(values), asText.conversion());
         }
         Map<String, List<Node>> properties = new LinkedHashMap<>();
         for (Node part : declaring) {
