@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.flotilla.iceberg.commit.Tables;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.wire.message.ExportTableResponse.File;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -12,12 +13,11 @@ import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.BaseTransaction;
 import org.apache.iceberg.ContentFileParser;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.exceptions.CommitFailedException;
-import org.apache.iceberg.relocated.com.google.common.collect.Iterables;
-import org.apache.iceberg.relocated.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.iceberg.util.JsonUtil;
 
 /** A loaded table that nothing refreshes, so a commit builds on exactly the snapshot whose progress was read. */
@@ -35,13 +35,13 @@ record TableVersion(Table table, Progress progress) implements Tables.Version {
 
     @Override
     public int snapshotCount() {
-        return Iterables.size(table.snapshots());
+        return ((HasTableOperations) table).operations().current().snapshots().size();
     }
 
     @Override
     public boolean append(List<File> files, Progress next) {
         // Iceberg's own threads would hold up the JVM's exit for two minutes while the store hangs.
-        ExecutorService thisThread = MoreExecutors.newDirectExecutorService();
+        ExecutorService thisThread = ImmediateEventExecutor.INSTANCE;
         BaseTransaction draft = (BaseTransaction) table.newTransaction();
         AppendFiles append = draft.newAppend().scanManifestsWith(thisThread).writeManifestsWith(thisThread, 1);
         files.forEach(file -> append.appendFile(parse(file)));

@@ -65,6 +65,10 @@ final class CommitRacesTest {
 
     @Test
     void racingCommittersHaveOneWinner() throws IOException {
+        // The commits merge manifests too.
+        table().updateProperties()
+                .set("commit.manifest.min-count-to-merge", "2")
+                .commit();
         for (int race = 2; race < 6; race++) {
             logEnd = 100L * race;
             Stream.generate(this::committer)
