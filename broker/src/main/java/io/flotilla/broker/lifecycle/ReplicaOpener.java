@@ -57,10 +57,11 @@ public final class ReplicaOpener {
     /** Committed batches each partition keeps in memory for consumers at its end, in bytes. */
     private static final int TAIL_CACHE_BYTES = 64 << 10;
 
-    /** Appends, and their bytes, sent to one follower of one partition and not acknowledged yet. */
+    /** Appends sent to one follower of one partition and not acknowledged yet. */
     private static final int MAX_INFLIGHT_APPENDS = 64;
 
-    private static final long MAX_INFLIGHT_BYTES = 4L << 20;
+    /** The bytes that those may have however small the memory is: a follower drops what it cannot take. */
+    private static final long MIN_WINDOW_BYTES = 4L << 20;
 
     /** Small, because the log before a metadata snapshot leaves the disk in whole segments. A larger batch gets a segment of its own. */
     private static final int METADATA_SEGMENT_BYTES = 1 << 20;
@@ -280,7 +281,7 @@ public final class ReplicaOpener {
                         nodeId,
                         Shard.ELECTION_TICKS,
                         MAX_INFLIGHT_APPENDS,
-                        MAX_INFLIGHT_BYTES,
+                        maxWindowBytes(),
                         rules.maxUnsettledBytes(),
                         leaseMs * 1_000_000L),
                 durableState(log, promised, isForgetful(log, terms.alone())),
@@ -308,6 +309,11 @@ public final class ReplicaOpener {
                     pool::add,
                     pool::recordWait);
         });
+    }
+
+    /** A follower with the memory of this broker takes a quarter of its pool for a catch-up before it delays acknowledgements. */
+    private long maxWindowBytes() {
+        return Math.max(MIN_WINDOW_BYTES, environment.memory().pool(Pool.REPLICATION).maxBytes() / 4);
     }
 
     /** See {@link FoundLogs}. */

@@ -5,7 +5,7 @@ final class Progress {
     final int node;
 
     /** Requests sent and not yet acknowledged as durable. Kept over a probe: its answer says which of them arrived. */
-    final Window window;
+    final SendWindow window;
 
     final Lag lag = new Lag();
     final ResponseTime responseTime = new ResponseTime();
@@ -38,7 +38,7 @@ final class Progress {
         this.voter = voter;
         this.nextIndex = nextIndex;
         this.up = up;
-        this.window = new Window(options.maxInflightAppends(), options.maxInflightBytes());
+        this.window = new SendWindow(options.maxInflightAppends(), options.maxInflightBytes());
     }
 
     ReplicationState state() {
@@ -178,22 +178,22 @@ final class Progress {
     }
 
     /** The host sent entries up to {@code lastIndex}: assume they arrive (pipelining, thesis 10.2.2). */
-    void sent(long lastIndex, int bytes) {
+    void sent(long lastIndex, int bytes, long nowNanos) {
         nextIndex = Math.max(nextIndex, lastIndex + 1);
         if (lastIndex > matchIndex) {
-            window.add(lastIndex, bytes);
+            window.sent(lastIndex, bytes, nowNanos);
         }
         setIntent(null);
     }
 
     /** The follower agrees up to {@code verifiedIndex} and holds {@code durableIndex} of it durably. */
-    void accepted(long verifiedIndex, long durableIndex) {
+    void accepted(long verifiedIndex, long durableIndex, long nowNanos) {
         silent = false;
         if (durableIndex > matchIndex) {
             matchIndex = durableIndex;
             idleTicks = 0;
         }
-        window.freeTo(matchIndex);
+        window.acknowledged(matchIndex, nowNanos);
         responseTime.acknowledged(matchIndex);
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         // Less than was asked about is no answer: it comes of a sync that began under the last leader.

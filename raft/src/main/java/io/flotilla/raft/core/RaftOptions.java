@@ -7,7 +7,7 @@ package io.flotilla.raft.core;
  * @param electionTimeoutTicks T: elections start after a random time in [T, 2T) without a leader; a leader without a quorum
  *     steps down after T
  * @param maxInflightAppends appends sent to one follower and not yet acknowledged as durable
- * @param maxInflightBytes the bytes of those appends; a single append may exceed it
+ * @param maxInflightBytes the most bytes that those appends may have on a long link; a single append may exceed it
  * @param maxUnsettledBytes proposed bytes not yet committed, or not yet on the leader's own disk, beyond which it
  *     refuses more
  * @param leaseNanos how long voters that confirm a leader elect no other, so that it may answer reads without asking; 0 for

@@ -85,7 +85,7 @@ final class Replication {
                 return; // Still in need of the snapshot that is on its way.
             }
             checkWithinLog(from, Math.max(response.verifiedIndex(), response.durableIndex()));
-            peer.accepted(response.verifiedIndex(), response.durableIndex());
+            peer.accepted(response.verifiedIndex(), response.durableIndex(), replica.nowNanos());
             stream(peer);
             hasNews |= peer.hasJustCaughtUp(!peer.isVoter() && isCaughtUp(peer));
             return;
@@ -105,7 +105,7 @@ final class Replication {
         switch (response.outcome()) {
             case INSTALLED -> {
                 checkWithinLog(from, response.index());
-                peer.accepted(response.index(), response.index());
+                peer.accepted(response.index(), response.index(), replica.nowNanos());
                 stream(peer);
             }
             case RECEIVING -> sendRest(peer, response);
@@ -176,7 +176,7 @@ final class Replication {
         if (lastIndex < intent.nextIndex() || lastIndex > log.lastIndex()) {
             throw new InvariantViolation("host sent up to index " + lastIndex + " for " + intent);
         }
-        peer.sent(lastIndex, bytes);
+        peer.sent(lastIndex, bytes, replica.nowNanos());
         stream(peer);
     }
 
@@ -283,7 +283,7 @@ final class Replication {
                 log.termAt(prev),
                 peer.nextIndex(),
                 log.commitIndex(),
-                peer.isAwaited() || joins || peer.window.isHalfFull() || requiresMoreThanMajority());
+                peer.isAwaited() || joins || peer.window.needsAcknowledgement() || requiresMoreThanMajority());
         peer.setIntent(intent);
         peer.responseTime.offered(log.lastIndex());
         replica.outbox.replicate(intent);

@@ -7,19 +7,11 @@ import java.util.Arrays;
  * fits as long as the queue is below both limits, so one item may exceed the bytes. Not thread-safe.
  */
 public final class Window {
-    private static final long MIN_LIMIT_BYTES = 256 << 10;
-
-    /** A shrunk window grows by one byte for every so many that arrive. */
-    private static final int GROWTH_DIVISOR = 8;
-
     private static final long[] NO_INDEXES = {};
     private static final int[] NO_SIZES = {};
 
     private final int maxCount;
     private final long maxBytes;
-
-    /** The limit in force; at most {@link #maxBytes}. */
-    private long limitBytes;
 
     private long[] lastIndexes = NO_INDEXES;
     private int[] sizes = NO_SIZES;
@@ -30,7 +22,6 @@ public final class Window {
     Window(int maxCount, long maxBytes) {
         this.maxCount = maxCount;
         this.maxBytes = maxBytes;
-        this.limitBytes = maxBytes;
     }
 
     /** A window that only counts. */
@@ -38,17 +29,8 @@ public final class Window {
         return new Window(Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** Lowers the limit to half of what the queue holds, which was too much for the receiver. */
-    void shrink() {
-        limitBytes = Math.min(limitBytes, Math.max(MIN_LIMIT_BYTES, bytes / 2));
-    }
-
     boolean isFull() {
-        return count >= maxCount || bytes >= limitBytes;
-    }
-
-    boolean isHalfFull() {
-        return count >= maxCount / 2 || bytes >= limitBytes / 2;
+        return count >= maxCount || bytes >= maxBytes;
     }
 
     int count() {
@@ -74,7 +56,6 @@ public final class Window {
     public void freeTo(long index) {
         while (count > 0 && lastIndexes[head] <= index) {
             bytes -= sizes[head];
-            limitBytes += Math.min(maxBytes - limitBytes, sizes[head] / GROWTH_DIVISOR);
             head = (head + 1) % sizes.length;
             count--;
         }

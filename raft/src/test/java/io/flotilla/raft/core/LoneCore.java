@@ -23,7 +23,11 @@ final class LoneCore {
 
     /** A leader of term 1, its first entry committed by node 2. */
     static RaftCore leader() {
-        RaftCore core = core(DurableState.fresh(THREE));
+        return leader(OPTIONS);
+    }
+
+    static RaftCore leader(RaftOptions options) {
+        RaftCore core = new RaftCore(options, DurableState.fresh(THREE), () -> 0L);
         core.nodeUp(2);
         core.nodeUp(3);
         core.campaign();
