@@ -46,6 +46,9 @@ final class ScriptedProducer {
     long id = 1;
     short epoch;
 
+    /** Of the markers that it writes. */
+    int coordinatorEpoch = 1;
+
     /** How requests from version 6 of TxnOffsetCommit on name the topic. */
     UUID topicId = new UUID(0, 0);
 
@@ -200,7 +203,8 @@ final class ScriptedProducer {
 
     CompletableFuture<List<ErrorCode>> writeAbortMarkers(int broker, String topic, List<Integer> partitions) {
         WriteTxnMarkersRequest request = new WriteTxnMarkersRequest(List.of(new WriteTxnMarkersRequest.Marker(
-                id, epoch, false, List.of(new WriteTxnMarkersRequest.Topic(topic, partitions)), 1, (byte) 0)));
+                id, epoch, false, List.of(new WriteTxnMarkersRequest.Topic(topic, partitions)), coordinatorEpoch, (byte)
+                        0)));
         return cluster.callAsOperator(
                 broker,
                 request,

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.check.Partition;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.Variant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +25,48 @@ class TransactionScenariosTest {
         for (Protocol protocol : Protocol.values()) {
             assertThat(scenario.run(Variant.RIGHT, protocol)).as("%s", protocol).isEmpty();
         }
+    }
+
+    /** The coordinator's log stops growing at each step of the second of two transactions, while it still answers the partitions. */
+    @ParameterizedTest
+    @EnumSource
+    void transactionsStayAtomicWhenTheCoordinatorIsCutOffAtAnyStep(Protocol protocol) {
+        TransactionCluster cluster = new TransactionCluster(5, Variant.RIGHT, protocol);
+        List<Integer> replicas = cluster.replicasOf(TransactionCluster.COORDINATOR);
+        List<Integer> others = IntStream.rangeClosed(1, 5)
+                .boxed()
+                .filter(id -> !replicas.contains(id))
+                .toList();
+        Partition near = cluster.create("near", others);
+        Partition far = cluster.create("far", List.of(others.get(1), others.get(0)));
+        for (int one = 1; one <= 5; one++) {
+            for (int other = 1; other < one; other++) {
+                cluster.network.setLink(SimBroker.host(one), SimBroker.host(other), 20 * SimWorld.MILLIS, 1L << 30);
+            }
+        }
+        SimWorld world = cluster.network.world();
+        for (int step = 0; step < 10; step++) {
+            cluster.write(near, far);
+            cluster.commit();
+            SimBroker coordinator = cluster.brokers.broker(cluster.leaderOf(TransactionCluster.COORDINATOR));
+            world.after(
+                    step * 10L * SimWorld.MILLIS,
+                    () -> replicas.forEach(id -> cluster.network.block(coordinator.host(), SimBroker.host(id))));
+            world.after(200 * SimWorld.MILLIS, () -> {
+                coordinator.kill();
+                cluster.network.unblockAll();
+            });
+            cluster.write(near, far);
+            if (step % 2 == 0) {
+                cluster.commit();
+            } else {
+                cluster.abort();
+            }
+            cluster.run(200);
+            coordinator.start();
+            cluster.settle();
+        }
+        assertThat(cluster.check()).isEmpty();
     }
 
     /** Random runs restart a producer after any fencing error, so they would not notice one that a rollover causes. */

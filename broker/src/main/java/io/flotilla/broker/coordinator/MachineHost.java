@@ -11,7 +11,7 @@ import java.util.function.Function;
  * called from any thread.
  *
  * <p>A command's records are applied to the machine before they are committed, so that the next command sees them, but no
- * response leaves before everything the machine had applied by then is committed. Hence nobody sees state that could vanish
+ * response leaves before everything the machine had applied by then is committed (but see {@link Outcome#early}). Hence nobody sees state that could vanish
  * with this leader. A leader that was deposed and does not know it yet answers no command with records; a read with nothing
  * pending it still answers, from what was committed when it led, until it misses its majority and steps down.
  */

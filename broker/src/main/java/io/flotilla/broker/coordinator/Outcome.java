@@ -2,10 +2,11 @@ package io.flotilla.broker.coordinator;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What a command asks for. Everything takes effect when the records, and everything the machine had applied before, are
- * committed; until then nobody outside the machine sees any of it.
+ * committed; until then nobody outside the machine sees any of it, except an {@link #early} response.
  *
  * @param records to append in this order, applied to the machine at once; empty for a read
  * @param atomic whether the records are one unit, which has to fit a batch; where not, a leader that falls may leave some of them
@@ -34,6 +35,16 @@ public record Outcome<R>(
     /** As many records as there may be, each of which makes sense without the others, and a response to the caller. */
     public static <R> Outcome<R> ofMany(List<MachineRecord> records, R response) {
         return new Outcome<>(records, false, response, null, List.of(), List.of());
+    }
+
+    /**
+     * Responds after a commit from {@link FollowUp.WatchCommit}, without waiting for later records or confirming the leadership. The
+     * response must stay true if those records are lost, and if another broker already leads.
+     */
+    public static <R> Outcome<R> early(List<MachineRecord> records, R response, CompletableFuture<Void> commit) {
+        Held<R> caller = new Held<>();
+        return new Outcome<>(records, null, caller, List.of())
+                .then(List.of(new FollowUp.EarlyResponse<>(new Delivery<>(caller, response), commit)));
     }
 
     /** Returns this outcome with more follow-ups. */

@@ -92,7 +92,7 @@ public final class StateMemory {
         return new CoordinatorException(ErrorCode.COORDINATOR_NOT_AVAILABLE, pool.refuse());
     }
 
-    boolean isWithinLimit(long growth) {
+    public boolean isWithinLimit(long growth) {
         return growth <= limitBytes() - usedBytes();
     }
 

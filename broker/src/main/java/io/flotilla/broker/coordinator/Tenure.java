@@ -235,7 +235,7 @@ final class Tenure<S extends StateMachine> {
         } else {
             answer(new Round.Answer<>(caller, outcome.response()));
         }
-        outcome.deliveries().forEach(this::deliver);
+        outcome.deliveries().forEach(delivery -> answer(take(delivery)));
         if (write != null && open != null && !units.isEmpty()) {
             flush();
         }
@@ -246,10 +246,18 @@ final class Tenure<S extends StateMachine> {
         if (followUp instanceof FollowUp.Resume<?> resume) {
             resume(resume);
         } else if (followUp instanceof FollowUp.AfterCommit after && refusal == null) {
-            CompletableFuture<Void> committed = new CompletableFuture<>();
-            committed.thenRun(after.action());
-            answer(new Round.Answer<>(committed, null));
+            commit().thenRun(after.action());
+        } else if (followUp instanceof FollowUp.WatchCommit watch && refusal == null) {
+            watch.watcher().accept(commit());
+        } else if (followUp instanceof FollowUp.EarlyResponse<?> early) {
+            early.commit().thenRun(() -> take(early.delivery()).release());
         }
+    }
+
+    private CompletableFuture<Void> commit() {
+        CompletableFuture<Void> committed = new CompletableFuture<>();
+        answer(new Round.Answer<>(committed, null));
+        return committed;
     }
 
     private <R> void resume(FollowUp.Resume<R> resume) {
@@ -358,9 +366,9 @@ final class Tenure<S extends StateMachine> {
         });
     }
 
-    private <R> void deliver(Delivery<R> delivery) {
+    private <R> Round.Answer<R> take(Delivery<R> delivery) {
         held.remove(delivery.to());
-        answer(new Round.Answer<>(delivery.to().future, delivery.response()));
+        return new Round.Answer<>(delivery.to().future, delivery.response());
     }
 
     /** Releases the answer when everything the machine has applied by now is committed. */

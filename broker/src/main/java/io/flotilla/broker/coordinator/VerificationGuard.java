@@ -11,9 +11,10 @@ import org.jspecify.annotations.NullMarked;
  * @param v2 whether the producer gets a new epoch for each transaction (KIP-890)
  * @param term the replica's term
  * @param logEndOffset the replica's log end offset
+ * @param markerTerm the coordinator epoch of the producer's last marker in the partition, or -1
  */
 @NullMarked
-public record VerificationGuard(boolean needsVerification, boolean v2, int term, long logEndOffset) {
+public record VerificationGuard(boolean needsVerification, boolean v2, int term, long logEndOffset, int markerTerm) {
     /** For a batch that was not verified: it can continue a transaction, but not open one. */
-    public static final VerificationGuard NONE = new VerificationGuard(false, false, -1, -1);
+    public static final VerificationGuard NONE = new VerificationGuard(false, false, -1, -1, -1);
 }

@@ -73,9 +73,11 @@ public final class TransactionComponent implements Component {
         this.producerIds = new ProducerIds(loop, nodeId, parts.controller());
         // A broker of format version 1 cannot read what transactions write.
         this.gate = parts.gate(Feature.FORMAT, 2);
+        FeatureGate format5 = parts.gate(Feature.FORMAT, 5);
         TransactionServices services = new TransactionServices(
                 settings,
                 parts.rules().transactions(),
+                format5::isOpen,
                 heap,
                 clock,
                 producerIds::next,
@@ -91,7 +93,7 @@ public final class TransactionComponent implements Component {
                                 "Transactions that this broker aborted as coordinator"));
         this.coordinators = new TransactionCoordinators(
                 services, gate, parts.metadata(), parts.leaders(), parts.shards(), this::createTopic);
-        this.verifier = new TransactionVerifier(loop, coordinators, channel);
+        this.verifier = new TransactionVerifier(loop, coordinators, channel, format5::isOpen);
         this.appends = new VerifiedAppends(verifier);
         this.markers = new MarkerWriter(parts.metadata(), parts.replicas(), groups.coordinators(), clock);
         HangingTransactions hanging = new HangingTransactions(

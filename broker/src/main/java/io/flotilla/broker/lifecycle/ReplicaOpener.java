@@ -313,7 +313,8 @@ public final class ReplicaOpener {
 
     /** A follower with the memory of this broker takes a quarter of its pool for a catch-up before it delays acknowledgements. */
     private long maxWindowBytes() {
-        return Math.max(MIN_WINDOW_BYTES, environment.memory().pool(Pool.REPLICATION).maxBytes() / 4);
+        return Math.max(
+                MIN_WINDOW_BYTES, environment.memory().pool(Pool.REPLICATION).maxBytes() / 4);
     }
 
     /** See {@link FoundLogs}. */

@@ -29,7 +29,12 @@ final class TransactionChecks implements PartitionTransactions {
 
     @Override
     public VerificationGuard guard(long producerId, short epoch, boolean v2) {
-        return new VerificationGuard(!isOpen(producerId, epoch), v2, replica.term(), log.logEndOffset());
+        return new VerificationGuard(
+                !isOpen(producerId, epoch),
+                v2,
+                replica.term(),
+                log.logEndOffset(),
+                log.producers().coordinatorEpoch(producerId));
     }
 
     @Override

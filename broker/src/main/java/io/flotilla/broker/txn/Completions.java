@@ -3,7 +3,6 @@ package io.flotilla.broker.txn;
 import io.flotilla.broker.coordinator.Delivery;
 import io.flotilla.broker.coordinator.FollowUp;
 import io.flotilla.broker.coordinator.Held;
-import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.wire.frame.ErrorCode;
@@ -29,6 +28,7 @@ final class Completions {
     private final int term;
     private final Timers timers;
     private final TransactionServices services;
+    private final Recorder recorder;
     private final Map<String, CompletableFuture<Void>> sending = new LinkedHashMap<>();
 
     /** By transactional id, in order of arrival. No list is empty. */
@@ -39,10 +39,17 @@ final class Completions {
 
     private record Waiter(FollowUp.Resume<TxnResult> request, long sinceCheck) {}
 
-    Completions(int term, Timers timers, TransactionServices services) {
+    /** Writes the record that follows a transaction's markers. */
+    @FunctionalInterface
+    interface Recorder {
+        Outcome<Void> complete(String transactionalId, boolean awaited);
+    }
+
+    Completions(int term, Timers timers, TransactionServices services, Recorder recorder) {
         this.term = term;
         this.timers = timers;
         this.services = services;
+        this.recorder = recorder;
     }
 
     /** Returns the follow-up for the command that writes a prepare record. */
@@ -67,7 +74,7 @@ final class Completions {
                 prepared.producerId(), prepared.epoch(), prepared.state() == TransactionState.PREPARE_COMMIT, term);
         CompletableFuture<Void> written = services.markers().send(marker, prepared.version(), prepared.partitions());
         sending.put(transactionalId, written);
-        written.thenRun(() -> timers.execute(() -> complete(transactionalId, prepared)));
+        written.thenRun(() -> timers.execute(() -> complete(transactionalId)));
     }
 
     /** Defers a request until the transaction is complete, and then runs {@code retry} in the same batch. */
@@ -84,13 +91,10 @@ final class Completions {
         sending.clear();
     }
 
-    /** No command changes a prepared transaction, so {@code prepared} is still the current state. */
-    private Outcome<Void> complete(String transactionalId, Transaction prepared) {
+    private Outcome<Void> complete(String transactionalId) {
         sending.remove(transactionalId);
         List<Waiter> waiting = Objects.requireNonNullElse(waiters.remove(transactionalId), List.of());
-        MachineRecord record = TransactionRecords.of(
-                transactionalId, prepared.completed(services.clock().millis()));
-        return new Outcome<Void>(List.of(record), null)
+        return recorder.complete(transactionalId, !waiting.isEmpty())
                 .then(waiting.stream().map(Waiter::request).toList());
     }
 

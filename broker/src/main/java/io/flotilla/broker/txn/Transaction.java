@@ -6,11 +6,11 @@ import io.flotilla.wire.record.RecordBatch;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * The state of one transactional id, exactly as its latest record holds it. Immutable.
+ * The state of one transactional id, as its latest record holds it. Immutable.
  *
  * @param epoch at most {@link #MAX_CLIENT_EPOCH}, except while the state is prepared: then it is the epoch of the markers
  * @param previousProducerId the producer id of the preceding epoch, while the client that held that epoch may still retry the request
@@ -18,6 +18,8 @@ import java.util.TreeSet;
  * @param nextProducerId the id that replaces an exhausted one once the markers are written; otherwise -1
  * @param partitions sorted. A complete transaction has none, except a v1 commit: its epoch does not tell it from earlier transactions,
  *     so only the partitions say where a lost marker was a commit
+ * @param reserved sorted. Partitions that the coordinator may admit without another commit: further ones of an ongoing transaction, or
+ *     those of the transaction after a prepared one. Other states have none
  * @param startedMs when the latest transaction began, in milliseconds since the epoch; -1 in state Empty
  * @param updatedMs when the state last changed
  * @param v2 whether the end of the latest transaction raised the epoch (KIP-890)
@@ -30,6 +32,7 @@ public record Transaction(
         int timeoutMs,
         TransactionState state,
         List<TxnPartition> partitions,
+        List<TxnPartition> reserved,
         long startedMs,
         long updatedMs,
         boolean v2) {
@@ -53,6 +56,7 @@ public record Transaction(
                 timeoutMs,
                 TransactionState.EMPTY,
                 List.of(),
+                List.of(),
                 -1,
                 nowMs,
                 false);
@@ -64,7 +68,11 @@ public record Transaction(
 
     /** Estimates the heap that it takes. Partitions of one topic share its name. */
     long heapBytes() {
-        long bytes = OWN_BYTES + (partitions.isEmpty() ? 0 : LIST_BYTES);
+        return OWN_BYTES + heapBytes(partitions) + heapBytes(reserved);
+    }
+
+    static long heapBytes(List<TxnPartition> partitions) {
+        long bytes = partitions.isEmpty() ? 0 : LIST_BYTES;
         String topic = null;
         for (TxnPartition partition : partitions) {
             bytes += PARTITION_BYTES + (partition.topic().equals(topic) ? 0 : HeapSize.of(partition.topic()));
@@ -87,6 +95,11 @@ public record Transaction(
         return Collections.binarySearch(partitions, partition) >= 0;
     }
 
+    /** Returns whether each partition is added or reserved. Not for prepared states. */
+    boolean lists(List<TxnPartition> wanted) {
+        return wanted.stream().allMatch(each -> contains(each) || Collections.binarySearch(reserved, each) >= 0);
+    }
+
     /** Returns whether a client with this id and epoch repeats the request that raised the epoch. Not for prepared states. */
     boolean follows(ProducerEpoch client) {
         int previousEpoch = previousProducerId == producerId ? epoch - 1 : MAX_CLIENT_EPOCH;
@@ -106,7 +119,7 @@ public record Transaction(
     /** Returns the ongoing transaction with more partitions, or a new one with just these. */
     Transaction adding(Collection<TxnPartition> added, boolean byV2, long nowMs) {
         boolean ongoing = state == TransactionState.ONGOING;
-        SortedSet<TxnPartition> all = new TreeSet<>(added);
+        NavigableSet<TxnPartition> all = new TreeSet<>(added);
         if (ongoing) {
             all.addAll(partitions);
         }
@@ -118,15 +131,49 @@ public record Transaction(
                 timeoutMs,
                 TransactionState.ONGOING,
                 List.copyOf(all),
+                reserved.stream().filter(each -> !all.contains(each)).toList(),
                 ongoing ? startedMs : nowMs,
                 nowMs,
                 byV2);
     }
 
+    /** Returns the ongoing or prepared transaction with more reserved partitions. */
+    Transaction reserving(List<TxnPartition> more) {
+        NavigableSet<TxnPartition> all = new TreeSet<>(reserved);
+        more.stream().filter(each -> state.isPrepared() || !contains(each)).forEach(all::add);
+        return new Transaction(
+                producerId,
+                epoch,
+                previousProducerId,
+                nextProducerId,
+                timeoutMs,
+                state,
+                partitions,
+                List.copyOf(all),
+                startedMs,
+                updatedMs,
+                v2);
+    }
+
+    /** Returns the state for a coordinator that loads it, and so cannot know which reserved partitions were admitted. */
+    Transaction inherited() {
+        return state == TransactionState.ONGOING && !reserved.isEmpty() ? adding(reserved, v2, updatedMs) : this;
+    }
+
     /** Returns the decided transaction in the first protocol, which keeps the epoch. */
     Transaction prepared(boolean commit, long nowMs) {
         return new Transaction(
-                producerId, epoch, NO_ID, NO_ID, timeoutMs, prepareState(commit), partitions, startedMs, nowMs, false);
+                producerId,
+                epoch,
+                NO_ID,
+                NO_ID,
+                timeoutMs,
+                prepareState(commit),
+                partitions,
+                List.of(),
+                startedMs,
+                nowMs,
+                false);
     }
 
     /**
@@ -145,6 +192,7 @@ public record Transaction(
                 timeoutMs,
                 prepareState(commit),
                 ongoing ? partitions : List.of(),
+                List.of(),
                 ongoing ? startedMs : nowMs,
                 nowMs,
                 true);
@@ -165,6 +213,7 @@ public record Transaction(
                 timeoutMs,
                 commit ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT,
                 commit && !v2 ? partitions : List.of(),
+                List.of(),
                 startedMs,
                 nowMs,
                 v2);

@@ -59,7 +59,7 @@ public final class TransactionCoordinators extends Coordinators<TransactionMachi
 
     @Override
     protected TransactionMachine newMachine(int partition, int term, Timers timers, IntSupplier maxBatchBytes) {
-        return new TransactionMachine(partition, term, timers, services);
+        return new TransactionMachine(partition, term, timers, maxBatchBytes, services);
     }
 
     /** Also refuses as the {@link FeatureGate} does. */

@@ -15,17 +15,16 @@ import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransactionOutcomesResponse;
 import io.flotilla.wire.record.Record;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,21 +44,26 @@ public final class TransactionMachine implements CoordinatorMachine {
     private final TransactionServices services;
     private final Completions completions;
     private final HeapAccount heap;
+    private final Admissions admissions;
     private final LogThrottle logThrottle;
     private final Map<String, Transaction> transactions = new LinkedHashMap<>();
 
     /** The entries of {@link #transactions} in state Ongoing. */
     private final Map<String, Transaction> ongoing = new LinkedHashMap<>();
 
+    private boolean loaded;
+
     private record AbortKey(String transactionalId) {}
 
     /** Creates an empty machine for a partition; {@code term} becomes the coordinator epoch of its markers. */
-    public TransactionMachine(int partition, int term, Timers timers, TransactionServices services) {
+    public TransactionMachine(
+            int partition, int term, Timers timers, IntSupplier maxBatchBytes, TransactionServices services) {
         this.partition = partition;
         this.timers = timers;
         this.services = services;
-        this.completions = new Completions(term, timers, services);
+        this.completions = new Completions(term, timers, services, this::complete);
         this.heap = new HeapAccount(services.heap());
+        this.admissions = new Admissions(term, services, heap, maxBatchBytes);
         this.logThrottle = new LogThrottle(services.clock());
     }
 
@@ -123,48 +127,55 @@ public final class TransactionMachine implements CoordinatorMachine {
                         : Transaction.empty(current.producerId(), current.epoch() + 1, previousId, timeoutMs, now()));
     }
 
-    /** Adds partitions to the producer's transaction, and begins one if there is none. */
+    /**
+     * Adds partitions to the producer's transaction, and begins one if there is none.
+     *
+     * @param markerTerm see {@link Admissions#isTrustedBy}; -1 from a client
+     */
     public Outcome<TxnResult> addPartitions(
-            String id, ProducerEpoch client, List<TxnPartition> partitions, boolean v2) {
+            String id, ProducerEpoch client, List<TxnPartition> partitions, boolean v2, int markerTerm) {
+        return add(id, client, partitions, v2, !v2 || admissions.isTrustedBy(markerTerm));
+    }
+
+    private Outcome<TxnResult> add(
+            String id, ProducerEpoch client, List<TxnPartition> partitions, boolean v2, boolean trusted) {
         Transaction current = transactions.get(id);
-        if (current == null) {
-            return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-        }
-        ErrorCode error = current.completed(now()).check(client);
-        if (error != ErrorCode.NONE) {
+        ErrorCode error = check(current, client);
+        if (current == null || error != ErrorCode.NONE) {
             return refuse(error);
         }
-        if (current.state().isPrepared()) {
-            return defer(completions.await(id, () -> addPartitions(id, client, partitions, v2)));
+        if (!current.state().isPrepared()) {
+            return admissions.add(id, current, partitions, v2, trusted);
         }
-        if (current.state() == TransactionState.ONGOING && partitions.stream().allMatch(current::contains)) {
-            return Outcome.read(TxnResult.ok(client));
+        Transaction reserving = admissions.reserve(id, current, partitions);
+        if (reserving == null || (trusted && reserving.equals(current))) {
+            return defer(completions.await(id, () -> add(id, client, partitions, v2, trusted)));
         }
-        Transaction next = current.adding(partitions, v2, now());
-        heap.require(id, next.heapBytes() - current.heapBytes(), false);
-        return write(id, next);
+        // The commit of this record proves the leadership.
+        return admissions.write(id, reserving, completions.await(id, () -> add(id, client, partitions, v2, true)));
     }
 
-    /** Returns for each partition whether the producer may write to it. Never waits: the next transaction must not admit a late batch. */
-    public Outcome<List<ErrorCode>> verifyPartitions(String id, ProducerEpoch client, List<TxnPartition> partitions) {
+    /** Returns for each partition whether the producer may write to it. Never waits for markers: the next transaction must not admit a late batch. */
+    public Outcome<List<ErrorCode>> verifyPartitions(
+            String id, ProducerEpoch client, List<TxnPartition> partitions, int markerTerm) {
         Transaction current = transactions.get(id);
-        return Outcome.read(
-                partitions.stream().map(each -> verify(current, client, each)).toList());
+        ErrorCode error = check(current, client);
+        if (current == null || error != ErrorCode.NONE) {
+            return Outcome.read(Collections.nCopies(partitions.size(), error));
+        }
+        return current.state().isPrepared()
+                ? Outcome.read(Collections.nCopies(partitions.size(), ErrorCode.CONCURRENT_TRANSACTIONS))
+                : admissions.verify(id, current, partitions, admissions.isTrustedBy(markerTerm));
     }
 
-    private ErrorCode verify(@Nullable Transaction current, ProducerEpoch client, TxnPartition target) {
-        if (current == null) {
-            return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
-        }
-        ErrorCode error = current.completed(now()).check(client);
-        if (error != ErrorCode.NONE) {
-            return error;
-        }
-        if (current.state().isPrepared()) {
-            return ErrorCode.CONCURRENT_TRANSACTIONS;
-        }
-        boolean added = current.state() == TransactionState.ONGOING && current.contains(target);
-        return added ? ErrorCode.NONE : ErrorCode.TRANSACTION_ABORTABLE;
+    private ErrorCode check(@Nullable Transaction current, ProducerEpoch client) {
+        return current == null
+                ? ErrorCode.INVALID_PRODUCER_ID_MAPPING
+                : current.completed(now()).check(client);
+    }
+
+    private Outcome<Void> complete(String id, boolean awaited) {
+        return admissions.complete(id, Objects.requireNonNull(transactions.get(id)), awaited);
     }
 
     /** Commits or aborts the producer's transaction. The response leaves once the decision is committed, before the markers. */
@@ -179,6 +190,10 @@ public final class TransactionMachine implements CoordinatorMachine {
         }
         Transaction settled = current.completed(now());
         ErrorCode error = settled.check(client);
+        if (error == ErrorCode.NONE && admissions.isInherited(id, current)) {
+            // The client may be ending the transaction after the prepared one.
+            return defer(completions.await(id, () -> end(id, client, commit, v2, freshId)));
+        }
         boolean isRetry = settled.state().isComplete() && (v2 ? settled.follows(client) : error == ErrorCode.NONE);
         if (isRetry) {
             if (commit == (settled.state() == TransactionState.COMPLETE_COMMIT)) {
@@ -225,26 +240,7 @@ public final class TransactionMachine implements CoordinatorMachine {
 
     /** Returns the outcomes of transactions that are open in partitions, as far as this machine knows their producers. */
     Outcome<TransactionOutcomesResponse> outcomes(List<TransactionOutcomesRequest.Transaction> questions) {
-        Set<Long> wanted = questions.stream()
-                .map(TransactionOutcomesRequest.Transaction::producerId)
-                .collect(Collectors.toSet());
-        Map<Long, Transaction> owners = new HashMap<>();
-        for (Transaction transaction : transactions.values()) {
-            if (wanted.contains(transaction.producerId()) || wanted.contains(transaction.previousProducerId())) {
-                owners.put(transaction.producerId(), transaction);
-                owners.put(transaction.previousProducerId(), transaction);
-            }
-        }
-        List<Byte> outcomes = new ArrayList<>(questions.size());
-        for (TransactionOutcomesRequest.Transaction open : questions) {
-            Transaction owner = owners.get(open.producerId());
-            TransactionOutcome outcome = owner == null
-                    ? TransactionOutcome.UNKNOWN
-                    : owner.outcome(
-                            new ProducerEpoch(open.producerId(), open.producerEpoch()),
-                            new TxnPartition(open.topic(), open.partition()));
-            outcomes.add(outcome.code());
-        }
+        List<Byte> outcomes = TransactionOutcome.codes(transactions.values(), questions);
         return Outcome.read(new TransactionOutcomesResponse(ErrorCode.NONE.code(), List.of(partition), outcomes));
     }
 
@@ -255,7 +251,11 @@ public final class TransactionMachine implements CoordinatorMachine {
         }
         try {
             String id = TransactionRecords.readKey(record.key());
-            Transaction next = record.value() == null ? null : TransactionRecords.readValue(record.value());
+            Transaction stored = record.value() == null ? null : TransactionRecords.readValue(record.value());
+            Transaction next = loaded || stored == null ? stored : stored.inherited();
+            if (loaded) {
+                admissions.changed(id, transactions.get(id), next);
+            }
             heap.add(id, heapBytes(id, next) - heapBytes(id, transactions.get(id)));
             transactions.compute(id, (key, before) -> next);
             ongoing.compute(
@@ -277,6 +277,7 @@ public final class TransactionMachine implements CoordinatorMachine {
 
     @Override
     public void loaded() {
+        loaded = true;
         transactions.forEach((id, transaction) -> {
             if (transaction.state().isPrepared()) {
                 completions.sendMarkers(id, transaction);
@@ -301,6 +302,7 @@ public final class TransactionMachine implements CoordinatorMachine {
     private void scheduleTimeoutCheck() {
         timers.schedule("timeouts", services.settings().timeoutCheckIntervalMs(), () -> {
             scheduleTimeoutCheck();
+            admissions.forgetIdle();
             ongoing.forEach((id, transaction) -> {
                 if (isTimedOut(transaction)) {
                     timers.schedule(new AbortKey(id), 0, () -> abortIfTimedOut(id, Transaction.NO_ID));

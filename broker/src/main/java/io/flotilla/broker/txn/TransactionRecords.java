@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Reads and writes the records of {@code __transaction_state}, in Kafka's format. Readers throw {@link MalformedMessageException}. */
 final class TransactionRecords {
@@ -29,6 +30,7 @@ final class TransactionRecords {
                         transaction.state() == TransactionState.EMPTY
                                 ? null
                                 : TxnPartition.byTopic(transaction.partitions(), TransactionLogValue.Topic::new))
+                .reservedPartitions(TxnPartition.byTopic(transaction.reserved(), TransactionLogValue.Reserved::new))
                 .transactionStartTimestampMs(transaction.startedMs())
                 .transactionLastUpdateTimestampMs(transaction.updatedMs())
                 .clientTransactionVersion(transaction.version())
@@ -65,6 +67,11 @@ final class TransactionRecords {
                 value.transactionTimeoutMs(),
                 TransactionState.of(value.transactionStatus()),
                 List.copyOf(partitions),
+                value.reservedPartitions().stream()
+                        .flatMap(topic ->
+                                topic.partitionIds().stream().map(index -> new TxnPartition(topic.topic(), index)))
+                        .sorted()
+                        .collect(Collectors.toUnmodifiableList()),
                 value.transactionStartTimestampMs(),
                 value.transactionLastUpdateTimestampMs(),
                 value.clientTransactionVersion() >= 2);

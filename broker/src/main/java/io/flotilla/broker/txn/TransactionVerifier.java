@@ -1,6 +1,7 @@
 package io.flotilla.broker.txn;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.wire.frame.ApiKey;
@@ -9,10 +10,12 @@ import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Asks a producer's coordinator whether a write may open the transaction in a partition (KIP-890). In the first protocol the client must
@@ -23,17 +26,23 @@ public final class TransactionVerifier {
     private final EventLoop loop;
     private final TransactionCoordinators coordinators;
     private final BrokerChannel channel;
+    private final BooleanSupplier sendsMarkerTerm;
     private Map<Writer, List<Question>> queued = new LinkedHashMap<>();
 
     /** A producer that writes in a transaction; {@code v2} if its request's version means the second protocol. */
     public record Writer(String transactionalId, ProducerEpoch producer, boolean v2) {}
 
-    private record Question(TxnPartition partition, CompletableFuture<ErrorCode> answer) {}
+    private record Question(TxnPartition partition, int markerTerm, CompletableFuture<ErrorCode> answer) {}
 
-    public TransactionVerifier(EventLoop loop, TransactionCoordinators coordinators, BrokerChannel channel) {
+    public TransactionVerifier(
+            EventLoop loop,
+            TransactionCoordinators coordinators,
+            BrokerChannel channel,
+            BooleanSupplier sendsMarkerTerm) {
         this.loop = loop;
         this.coordinators = coordinators;
         this.channel = channel;
+        this.sendsMarkerTerm = sendsMarkerTerm;
     }
 
     /**
@@ -41,8 +50,8 @@ public final class TransactionVerifier {
      * TRANSACTION_ABORTABLE, INVALID_REQUEST and UNSUPPORTED_VERSION; COORDINATOR_NOT_AVAILABLE and, in the second protocol,
      * CONCURRENT_TRANSACTIONS ask for a retry.
      */
-    public CompletableFuture<ErrorCode> verify(Writer writer, TxnPartition partition) {
-        Question question = new Question(partition, new CompletableFuture<>());
+    public CompletableFuture<ErrorCode> verify(Writer writer, TxnPartition partition, VerificationGuard guard) {
+        Question question = new Question(partition, guard.markerTerm(), new CompletableFuture<>());
         loop.execute(() -> {
             if (queued.isEmpty()) {
                 loop.execute(this::flush);
@@ -73,7 +82,8 @@ public final class TransactionVerifier {
                 writer.producer().epoch(),
                 !writer.v2(),
                 TxnPartition.byTopic(
-                        questions.stream().map(Question::partition).toList(), AddPartitionsToTxnRequest.Topic::new));
+                        questions.stream().map(Question::partition).toList(), AddPartitionsToTxnRequest.Topic::new),
+                markerTerm(questions));
         AddPartitionsToTxnRequest request = AddPartitionsToTxnRequest.builder()
                 .transactions(List.of(transaction))
                 .build();
@@ -86,6 +96,13 @@ public final class TransactionVerifier {
                         question.answer().complete(forWriter(error, writer));
                     }
                 });
+    }
+
+    /** Speaks for all partitions of a request; see {@link Admissions#isTrustedBy}. */
+    private int markerTerm(List<Question> questions) {
+        IntSummaryStatistics terms =
+                questions.stream().mapToInt(Question::markerTerm).summaryStatistics();
+        return terms.getMin() >= 0 && sendsMarkerTerm.getAsBoolean() ? terms.getMax() : -1;
     }
 
     private static Map<TxnPartition, ErrorCode> errors(AddPartitionsToTxnResponse response) {

@@ -10,57 +10,18 @@ import static io.flotilla.wire.frame.ErrorCode.TRANSACTION_ABORTABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
-import io.flotilla.broker.coordinator.MachineHost;
-import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.coordinator.StateMemory;
-import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestMemory;
-import io.flotilla.broker.coordinator.TestPartition;
-import io.flotilla.broker.metrics.Counter;
-import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.record.TransactionMarker;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The coordinator's decisions, on a log in memory. */
-class TransactionMachineTest {
-    private static final String ID = "tx";
-    private static final int TIMEOUT_MS = 5_000;
-    private static final int EXPIRATION_MS = 100_000;
-    private static final short LAST_EPOCH = Short.MAX_VALUE - 1;
-    private static final TxnPartition A = new TxnPartition("a", 0);
-    private static final TxnPartition B = new TxnPartition("b", 0);
-
-    private final TestLoop loop = new TestLoop();
-    private final StateMemory heap = TestMemory.create(loop);
-    private final Metrics metrics = new Metrics();
-    private final Counter decisions = metrics.counter("decisions", "Commits and aborts");
-    private final List<Sent> sent = new ArrayList<>();
-    private TransactionRules rules = TransactionRules.TRANSACTIONS;
-    private boolean holdMarkers;
-    private long nextId = 100;
-    private MachineHost<TransactionMachine> host;
-    private TestPartition log;
-
-    private record Sent(TransactionMarker marker, List<TxnPartition> partitions, CompletableFuture<Void> written) {}
-
-    @BeforeEach
-    void lead() {
-        host = newHost();
-        log = new TestPartition(loop, host);
-        log.lead();
-    }
-
+class TransactionMachineTest extends CoordinatorFixture {
     @Test
     void markersLeaveOnlyOnceTheDecisionIsCommitted() {
         ProducerEpoch producer = begin(true);
@@ -95,7 +56,7 @@ class TransactionMachineTest {
         ProducerEpoch first = begin(v2);
         holdMarkers = true;
         ProducerEpoch second = end(first, true, v2).producer();
-        CompletableFuture<TxnResult> add = submit(machine -> machine.addPartitions(ID, second, List.of(B), v2));
+        CompletableFuture<TxnResult> add = submit(machine -> machine.addPartitions(ID, second, List.of(B), v2, -1));
         assertThat(add).isNotDone();
 
         int batches = log.batchCount();
@@ -110,7 +71,8 @@ class TransactionMachineTest {
         ProducerEpoch producer = begin(false);
         holdMarkers = true;
         end(producer, true, false);
-        CompletableFuture<TxnResult> add = submit(machine -> machine.addPartitions(ID, producer, List.of(B), false));
+        CompletableFuture<TxnResult> add =
+                submit(machine -> machine.addPartitions(ID, producer, List.of(B), false, -1));
         loop.advance(4_000);
         assertThat(add).isCompletedWithValue(TxnResult.failed(CONCURRENT_TRANSACTIONS));
 
@@ -300,7 +262,7 @@ class TransactionMachineTest {
         assertThat(add(stranger, B, false)).isEqualTo(INVALID_PRODUCER_ID_MAPPING);
         assertThat(ask(machine -> machine.end("other", producer, true, false)).error())
                 .isEqualTo(INVALID_PRODUCER_ID_MAPPING);
-        List<ErrorCode> verified = ask(machine -> machine.verifyPartitions(ID, producer, List.of(A, B)));
+        List<ErrorCode> verified = ask(machine -> machine.verifyPartitions(ID, producer, List.of(A, B), -1));
         assertThat(verified).containsExactly(NONE, TRANSACTION_ABORTABLE);
         assertThat(log.batchCount()).isEqualTo(batches);
     }
@@ -309,9 +271,9 @@ class TransactionMachineTest {
     void aDeposedCoordinatorNeitherVerifiesNorFences() {
         ProducerEpoch producer = begin(false);
         log.depose();
-        assertThat(submit(machine -> machine.verifyPartitions(ID, producer, List.of(A))))
+        assertThat(submit(machine -> machine.verifyPartitions(ID, producer, List.of(A), -1)))
                 .isCompletedExceptionally();
-        assertThat(submit(machine -> machine.addPartitions(ID, next(producer), List.of(A), true)))
+        assertThat(submit(machine -> machine.addPartitions(ID, next(producer), List.of(A), true, -1)))
                 .isCompletedExceptionally();
     }
 
@@ -338,7 +300,7 @@ class TransactionMachineTest {
         assertThat(add(producer, B, true)).isEqualTo(NONE);
 
         TestMemory.exhaust(heap);
-        assertThat(submit(machine -> machine.addPartitions(ID, producer, List.of(new TxnPartition("c", 0)), true)))
+        assertThat(submit(machine -> machine.addPartitions(ID, producer, List.of(new TxnPartition("c", 0)), true, -1)))
                 .isCompletedExceptionally();
         assertThat(end(producer, true, true).error()).isEqualTo(NONE);
     }
@@ -346,97 +308,12 @@ class TransactionMachineTest {
     @Test
     void anIdCountsOnItsCoordinatorUntilItExpires() {
         end(begin(true), true, true);
+        loop.advance(1_000);
         long used = heap.usedBytes();
         assertThat(used).isPositive();
         failOver();
         assertThat(heap.usedBytes()).isEqualTo(used);
         loop.advance(2L * EXPIRATION_MS);
         assertThat(heap.usedBytes()).isZero();
-    }
-
-    private MachineHost<TransactionMachine> newHost() {
-        TransactionServices services = new TransactionServices(
-                new TransactionSettings(60_000, 1_000, () -> EXPIRATION_MS, 10_000),
-                rules,
-                heap,
-                loop,
-                () -> CompletableFuture.completedFuture(OptionalLong.of(nextId++)),
-                (marker, version, partitions) -> {
-                    CompletableFuture<Void> written =
-                            holdMarkers ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
-                    sent.add(new Sent(marker, partitions, written));
-                    return written;
-                },
-                decisions,
-                decisions);
-        return new MachineHost<>(
-                "test-0", (term, timers, maxBatchBytes) -> new TransactionMachine(0, term, timers, services), loop);
-    }
-
-    private void failOver() {
-        log.resign();
-        host = newHost();
-        log = log.inherit(host);
-        log.lead();
-    }
-
-    private Sent lastSent() {
-        return sent.get(sent.size() - 1);
-    }
-
-    private void writeMarkers() {
-        lastSent().written().complete(null);
-        loop.run();
-    }
-
-    /** Starts a new producer with a transaction in partition A. */
-    private ProducerEpoch begin(boolean v2) {
-        ProducerEpoch producer = init(ProducerEpoch.NONE).producer();
-        assertThat(add(producer, A, v2)).isEqualTo(NONE);
-        return producer;
-    }
-
-    private TxnResult init(ProducerEpoch client) {
-        return ask(machine -> machine.initProducer(ID, TIMEOUT_MS, client));
-    }
-
-    private ErrorCode add(ProducerEpoch client, TxnPartition partition, boolean v2) {
-        return ask(machine -> machine.addPartitions(ID, client, List.of(partition), v2))
-                .error();
-    }
-
-    private TxnResult end(ProducerEpoch client, boolean commit, boolean v2) {
-        return ask(machine -> machine.end(ID, client, commit, v2));
-    }
-
-    private TransactionOutcome outcome(ProducerEpoch writer, TxnPartition partition) {
-        TransactionOutcomesRequest.Transaction open = new TransactionOutcomesRequest.Transaction(
-                writer.id(), writer.epoch(), partition.topic(), partition.index());
-        return TransactionOutcome.of(
-                ask(machine -> machine.outcomes(List.of(open))).outcomes().get(0));
-    }
-
-    private Transaction current() {
-        return ask(machine -> Outcome.read(machine.find(ID)));
-    }
-
-    private TransactionState state() {
-        return current().state();
-    }
-
-    private static ProducerEpoch next(ProducerEpoch producer) {
-        return new ProducerEpoch(producer.id(), (short) (producer.epoch() + 1));
-    }
-
-    private <R> R ask(Function<TransactionMachine, Outcome<R>> command) {
-        CompletableFuture<R> answer = submit(command);
-        assertThat(answer).isCompleted();
-        return answer.join();
-    }
-
-    private <R> CompletableFuture<R> submit(Function<TransactionMachine, Outcome<R>> command) {
-        CompletableFuture<R> answer = host.submit(command);
-        loop.advance(0);
-        return answer;
     }
 }

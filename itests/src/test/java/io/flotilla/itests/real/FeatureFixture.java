@@ -46,6 +46,7 @@ final class FeatureFixture {
     static final String TOPIC_PREFIX = "feature-";
 
     private static final TopicPartition LEDGER = new TopicPartition("feature-ledger", 0);
+    private static final TopicPartition RECEIPTS = new TopicPartition("feature-receipts", 0);
     private static final TopicPartition QUEUE = new TopicPartition("feature-queue", 0);
     private static final TopicPartition TIERED = new TopicPartition("feature-tiered", 0);
     private static final String[] JOBS = Clients.numbered("job ", 5);
@@ -89,7 +90,8 @@ final class FeatureFixture {
         try (Admin admin = clients.admin()) {
             // Each batch closes a segment, so from format version 4 on the aborted transaction is in a file.
             Map<String, String> rolled = Map.of("retention.ms", "-1", "segment.ms", "1");
-            get(admin.createTopics(List.of(topic(LEDGER, rolled), topic(QUEUE, kept), topic(TIERED, tiered)))
+            get(admin.createTopics(List.of(
+                            topic(LEDGER, rolled), topic(RECEIPTS, kept), topic(QUEUE, kept), topic(TIERED, tiered)))
                     .all());
             ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
             get(admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion("alice", scram, "secret")))
@@ -121,6 +123,10 @@ final class FeatureFixture {
             producer.abortTransaction();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(LEDGER.topic(), "committed")).get();
+            producer.commitTransaction();
+            // From format version 5 on, this transaction reserves the ledger.
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(RECEIPTS.topic(), "committed")).get();
             producer.commitTransaction();
         }
     }

@@ -89,7 +89,9 @@ final class SendWindow {
         inFlight.add(lastIndex, size);
         // Behind its own queue, an append cannot show that the link has become longer.
         long ageNanos = nowNanos - emptyAtNanos;
-        draining |= bytes() >= limitBytes && ageNanos > REMEASURE_NANOS && ageNanos / REMEASURE_ROUND_TRIPS > roundTripNanos;
+        draining |= bytes() >= limitBytes
+                && ageNanos > REMEASURE_NANOS
+                && ageNanos / REMEASURE_ROUND_TRIPS > roundTripNanos;
     }
 
     /** The follower holds everything up to {@code index} durably. */

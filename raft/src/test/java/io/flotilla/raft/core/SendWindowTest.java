@@ -96,6 +96,7 @@ class SendWindowTest {
             core.time(now);
             core.step(2, AppendResponse.accepted(1, next.index(), next.index()));
         }
-        return new Result((double) appends * appendNanos / (now - start), maxQueueNanos / MILLIS, maxInFlight * APPEND_BYTES);
+        return new Result(
+                (double) appends * appendNanos / (now - start), maxQueueNanos / MILLIS, maxInFlight * APPEND_BYTES);
     }
 }

@@ -44,7 +44,10 @@ public final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequ
         String id = request.transactionalId();
         ProducerEpoch client = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return coordinators
-                .run(id, machine -> machine.addPartitions(id, client, List.of(offsetsOf(request.groupId())), false))
+                .run(
+                        id,
+                        machine -> machine.addPartitions(
+                                id, client, List.of(offsetsOf(request.groupId())), false, /* markerTerm= */ -1))
                 .thenApply(result -> error(context, request, result.error(), ""));
     }
 

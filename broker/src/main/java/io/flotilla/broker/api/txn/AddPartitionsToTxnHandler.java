@@ -123,10 +123,11 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
         ProducerEpoch client = new ProducerEpoch(transaction.producerId(), transaction.producerEpoch());
         Function<ErrorCode, List<ErrorCode>> forAll = error -> Collections.nCopies(partitions.size(), error);
         if (transaction.verifyOnly()) {
-            return coordinators.run(id, machine -> machine.verifyPartitions(id, client, partitions), forAll);
+            return coordinators.run(
+                    id, machine -> machine.verifyPartitions(id, client, partitions, transaction.markerTerm()), forAll);
         }
         return coordinators
-                .run(id, machine -> machine.addPartitions(id, client, partitions, fromBroker))
+                .run(id, machine -> machine.addPartitions(id, client, partitions, fromBroker, transaction.markerTerm()))
                 .thenApply(result -> forAll.apply(result.error()));
     }
 
@@ -155,7 +156,8 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
                 false,
                 request.v3AndBelowTopics().stream()
                         .map(topic -> new AddPartitionsToTxnRequest.Topic(topic.name(), topic.partitions()))
-                        .toList()));
+                        .toList(),
+                -1));
     }
 
     private static List<TxnPartition> partitions(AddPartitionsToTxnRequest.Transaction transaction) {

@@ -189,7 +189,9 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
                             GroupCoordinators.TOPIC,
                             groups.partitionFor(request.groupId()).partition());
                     return verifier.verify(
-                                    new TransactionVerifier.Writer(request.transactionalId(), producer, v2), partition)
+                                    new TransactionVerifier.Writer(request.transactionalId(), producer, v2),
+                                    partition,
+                                    guard)
                             .thenApply(error -> {
                                 if (error != ErrorCode.NONE) {
                                     throw new CoordinatorException(error, error.message());

@@ -92,7 +92,8 @@ public final class VerifiedAppends {
             if (guard.needsVerification() && (leading == ErrorCode.NONE || leading == ErrorCode.OFFSET_NOT_AVAILABLE)) {
                 verifier.verify(
                                 writer,
-                                new TxnPartition(next.topic(), replica.id().partition()))
+                                new TxnPartition(next.topic(), replica.id().partition()),
+                                guard)
                         .thenAcceptAsync(error -> verified(key, queue, guard, error), replica.loop());
                 return;
             }
