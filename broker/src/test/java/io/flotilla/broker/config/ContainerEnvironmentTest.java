@@ -3,6 +3,7 @@ package io.flotilla.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import java.io.IOException;
@@ -36,6 +37,16 @@ class ContainerEnvironmentTest {
                 .containsEntry("log.dir", "/other")
                 .containsEntry("listeners", "PLAINTEXT://:9000")
                 .containsEntry("advertised.listeners", "PLAINTEXT://localhost:9092");
+    }
+
+    @Test
+    void variablesReachIcebergsClient() throws IOException {
+        BrokerConfig config = load("", "FLOTILLA_ICEBERG_CATALOG_S3_SECRET___ACCESS___KEY=s3cret");
+
+        assertThat(IcebergProperties.catalog(config.explicit())).isEqualTo(Map.of("s3.secret-access-key", "s3cret"));
+        assertThat(config.warning().orElseThrow())
+                .contains("iceberg.catalog.uri is not set")
+                .doesNotContain("s3cret");
     }
 
     @Test

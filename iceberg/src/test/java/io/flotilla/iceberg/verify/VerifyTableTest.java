@@ -3,9 +3,11 @@ package io.flotilla.iceberg.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.client.admin.ClusterInspector;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.health.Health;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.tables.TableVerification;
 import io.flotilla.client.tables.TableVerification.Result;
 import io.flotilla.iceberg.TableCluster;
@@ -26,15 +28,30 @@ import org.apache.iceberg.expressions.Expressions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
 class VerifyTableTest {
     /** More than the first range. */
     private static final int RECORDS = 17_000;
 
+    private static final Map<String, String> WITH_ACLS = Map.of(
+            "authorizer.class.name",
+            AuthorizerProperties.STANDARD,
+            "allow.everyone.if.no.acl.found",
+            "true",
+            "inter.broker.secret",
+            "known-to-the-brokers-only");
+
     @Test
     void findsEachKindOfDifferenceAndNothingElse() throws Exception {
-        try (TableCluster cluster = new TableCluster(1, Map.of());
+        try (TableCluster cluster = new TableCluster(1, WITH_ACLS);
                 KafkaClient client = KafkaClient.connect(cluster.address(0), 30_000)) {
             cluster.createTopic("t", Map.of("iceberg.mode", "raw", "retention.ms", "-1"));
             try (var producer = cluster.producer(Map.of("transactional.id", "p"))) {
@@ -78,6 +95,15 @@ class VerifyTableTest {
             TableCluster.await(
                     () -> assertThat(Health.of(ClusterInspector.inspect(client)).findings())
                             .anyMatch(finding -> finding.message().contains("of topic u is delayed")));
+
+            var describeOnly = new AclBinding(
+                    new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
+                    new AccessControlEntry("User:*", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW));
+            cluster.admin.createAcls(List.of(describeOnly)).all().get();
+            TableCluster.await(() -> assertThatThrownBy(verify::get).hasMessageContaining("READ"));
+            assertThat(ClusterInspector.inspect(client).tables())
+                    .extracting(IcebergTable::topic)
+                    .containsExactly("u");
         }
     }
 
