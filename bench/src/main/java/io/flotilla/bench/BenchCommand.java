@@ -1,5 +1,6 @@
 package io.flotilla.bench;
 
+import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.profile.Profiler;
 import io.flotilla.bench.report.Comparison;
@@ -23,9 +24,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Compare Flotilla with Apache Kafka on this machine.",
             "",
-            "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory, one system at a time."
+            "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory. The systems take turns."
                     + " Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes about an hour on two cores. It needs a source checkout, and kcat for highest_rate."
+                    + " takes about 35 minutes on two cores. It needs a source checkout, kcat and gcc."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
@@ -46,16 +47,15 @@ public final class BenchCommand implements ExtraCommand {
                     "What to measure: standard, all, or with commas between steady_6k, latency_fractions, produce_1k, produce_100b, produce_lz4, produce_zstd,"
                             + " latency_1k, consume_1k, latency_curve, end_to_end, spread_300, highest_rate, services_50, lagging_readers,"
                             + " transactions_1, transactions_16, share_8, quota, event_loops, idle_1000, rebalance_200, failover, tls_1k,"
-                            + " partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
+                            + " volume_16k, long_line, round_trips, partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
                             + " (default: ${DEFAULT-VALUE}, which runs what the README and the sizing model need).")
     private String workloads = Plan.STANDARD;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description =
-                    "How often each system is measured, 1 to 20; A-B-B-A is 2 (default: 1 for the standard plan, else 2).")
-    private Integer rounds;
+            description = "How often each system is measured, 1 to 20; A-B-B-A is 2 (default: ${DEFAULT-VALUE}).")
+    private int rounds = 3;
 
     @Option(
             names = "--smoke",
@@ -68,6 +68,19 @@ public final class BenchCommand implements ExtraCommand {
             paramLabel = "FILE",
             description = "Measure nothing, but report the raw figures that a run has saved, even an interrupted one.")
     private Path from;
+
+    @Option(
+            names = "--resume",
+            paramLabel = "FILE",
+            description =
+                    "Continue the run that saved these raw figures: measure what failed or is missing, and add it. Repeat that run's other options.")
+    private Path resume;
+
+    @Option(
+            names = "--redo",
+            paramLabel = "LIST",
+            description = "With --resume, also measure these workloads again; the report says so.")
+    private String redo;
 
     @Option(
             names = "--out",
@@ -98,7 +111,7 @@ public final class BenchCommand implements ExtraCommand {
 
     @Override
     public Integer call() throws IOException {
-        if (rounds != null && (rounds < 1 || rounds > MOST_ROUNDS)) {
+        if (rounds < 1 || rounds > MOST_ROUNDS) {
             throw common.refuse("--rounds " + rounds + ": must be 1 to " + MOST_ROUNDS);
         }
         if (part != null && !PART_NAME.matcher(part).matches()) {
@@ -115,6 +128,14 @@ public final class BenchCommand implements ExtraCommand {
                         "--profile-event: there is no '" + profileEvent + "'; there are " + Profiler.Event.names()));
         common.forComparison(plan.standard() && !profiling, smoke);
         common.check();
+        if (resume != null && (from != null || profiling)) {
+            throw common.refuse("--resume excludes --from and --profile");
+        }
+        List<Workload> again = redo == null ? List.of() : plan("--redo", redo).workloads();
+        if (redo != null && (resume == null || !chosen.containsAll(again))) {
+            throw common.refuse("--redo needs --resume, and takes only workloads of that run");
+        }
+        Comparison earlier = resume == null ? null : read("--resume", resume);
         if (from != null) {
             return report(from);
         }
@@ -127,19 +148,24 @@ public final class BenchCommand implements ExtraCommand {
                 new ProfileRun(session, common, event).run(chosen);
                 return 0;
             }
-            ComparisonRun run =
-                    new ComparisonRun(session, common, plan, rounds == null ? plan.defaultRounds() : rounds, part);
-            return run.run(spec.commandLine().getOut(), out) ? 0 : 1;
+            ComparisonRun run = new ComparisonRun(session, common, plan, rounds, part);
+            if (earlier != null) {
+                run.resume(earlier, again);
+            }
+            return run.run(spec.commandLine().getOut(), out == null ? resume : out) ? 0 : 1;
         });
     }
 
-    private int report(Path saved) throws IOException {
-        Comparison comparison;
+    private Comparison read(String option, Path saved) {
         try {
-            comparison = Comparison.read(saved);
+            return Comparison.read(saved);
         } catch (IOException e) {
-            throw common.refuse("--from " + saved + ": must be the raw figures of a comparison; " + e.getMessage());
+            throw common.refuse(option + " " + saved + ": must be the raw figures of a comparison; " + e.getMessage());
         }
+    }
+
+    private int report(Path saved) throws IOException {
+        Comparison comparison = read("--from", saved);
         ComparisonReport report = new ComparisonReport(comparison);
         report.print(spec.commandLine().getOut());
         Optional<Path> page = common.docs(Path.of(System.getProperty("flotilla.home", ".")));
@@ -153,7 +179,7 @@ public final class BenchCommand implements ExtraCommand {
 
     private Plan plan(String option, String names) {
         if (names.equals(Plan.STANDARD)) {
-            return Plan.standardWith(common.references());
+            return Plan.standardWith(common.systems(SystemUnderTest.FLOTILLA.option()), common.references());
         }
         if (names.equals("all")) {
             return Plan.of(List.of(Workload.values()));

@@ -36,7 +36,7 @@ final class CommonOptions {
             description =
                     "Comma-separated systems to measure: flotilla, flotilla-write-caching, flotilla-other, kafka, kafka-fsync,"
                             + " bare-durable"
-                            + " (default: flotilla,kafka for a comparison, plus bare-durable in the standard plan; otherwise flotilla).")
+                            + " (default: flotilla,kafka for a comparison; otherwise flotilla).")
     private String systems;
 
     @Option(
@@ -182,17 +182,7 @@ final class CommonOptions {
 
     /** The systems that the standard plan adds, unless the user has named systems. */
     List<SystemUnderTest> references() {
-        if (systems != null) {
-            return List.of();
-        }
-        List<SystemUnderTest> references = new ArrayList<>();
-        if (!secure) {
-            references.add(SystemUnderTest.BARE_DURABLE);
-        }
-        if (other != null) {
-            references.add(SystemUnderTest.FLOTILLA_OTHER);
-        }
-        return references;
+        return systems == null && other != null ? List.of(SystemUnderTest.FLOTILLA_OTHER) : List.of();
     }
 
     /** The parent of the temporary directory; null for the system's own place. */

@@ -1,29 +1,22 @@
 package io.flotilla.bench;
 
-import io.flotilla.bench.cluster.BenchCluster;
-import io.flotilla.bench.cluster.Kcat;
 import io.flotilla.bench.cluster.SystemUnderTest;
-import io.flotilla.bench.load.LatencyCurve;
-import io.flotilla.bench.load.Step;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.load.clients.Stopwatch;
 import io.flotilla.bench.report.Comparison;
-import io.flotilla.bench.report.Comparison.Run;
 import io.flotilla.bench.report.ComparisonReport;
 import io.flotilla.bench.report.Machine;
-import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Measures each system in each round, every second round in the opposite order, and tells what came of it. */
@@ -34,7 +27,6 @@ final class ComparisonRun {
     private final Plan plan;
     private final int rounds;
     private final String part;
-    private final List<Run> runs = new ArrayList<>();
     private final Stopwatch elapsed = new Stopwatch();
 
     /** Where the figures go after each workload. */
@@ -42,8 +34,13 @@ final class ComparisonRun {
 
     private String otherBuild = "";
 
-    /** Records per second that latency_fractions divides; 0 until a system has found it. */
-    private int referenceRate;
+    private Results results = new Results(List.of());
+
+    /** The saved comparison that this one continues; null for a new one. */
+    private Comparison earlier;
+
+    /** The workloads that this program has run. */
+    private final Set<String> measured = new LinkedHashSet<>();
 
     /** @param part of the page that is made anew, or null for the one that the systems suggest */
     ComparisonRun(Session session, CommonOptions options, Plan plan, int rounds, String part) {
@@ -54,6 +51,16 @@ final class ComparisonRun {
         this.plan = plan;
         this.rounds = rounds;
         this.part = part == null ? suggestedPart(systems) : part;
+    }
+
+    /** Makes {@link #run} measure only what a saved comparison lacks, and the workloads in {@code again}. */
+    void resume(Comparison comparison, List<Workload> again) {
+        if (!command().equals(comparison.command())) {
+            throw options.refuse("--resume needs the options of the saved run: " + comparison.command());
+        }
+        earlier = comparison;
+        results = new Results(comparison.runs());
+        again.forEach(results::forget);
     }
 
     /**
@@ -68,12 +75,19 @@ final class ComparisonRun {
         saved = rawFigures == null ? home.resolve("bench").resolve("target").resolve(name) : rawFigures;
         otherBuild = Machine.buildIn(session.installation().other());
         session.progress(
-                "figures are saved as they come; report them at any time with: bin/flotilla bench --from %s", saved);
-        if (plan.workloads().contains(Workload.HIGHEST_RATE) && !Kcat.isInstalled()) {
-            session.progress("WARNING: %s", Kcat.MISSING);
-        }
-        for (int round = 1; round <= rounds; round++) {
-            measure(round);
+                "figures are saved as they come in %s; --from reports them, and --resume continues them", saved);
+        plan.workloads()
+                .forEach(workload -> workload.missingProgram().ifPresent(why -> session.progress("WARNING: %s", why)));
+        List<Turn> turns = Turn.alternating(
+                plan.workloads().contains(Workload.LATENCY_FRACTIONS) ? kafkaFirst(systems) : systems, rounds);
+        for (List<Workload> group : plan.byCluster()) {
+            if (group.get(0).cluster().outlivesRounds()) {
+                measure(group, turns);
+            } else {
+                for (Turn turn : turns) {
+                    measure(group, List.of(turn));
+                }
+            }
         }
         Comparison comparison = comparison(true);
         comparison.write(saved);
@@ -88,22 +102,21 @@ final class ComparisonRun {
         return comparison.failures().isEmpty();
     }
 
-    /** Systems take turns for each kind of cluster, so that the figures of a row are close in time. */
-    private void measure(int round) throws IOException {
-        List<SystemUnderTest> order = order(systems, round);
-        if (plan.workloads().contains(Workload.LATENCY_FRACTIONS) && order.contains(SystemUnderTest.KAFKA)) {
-            order = order(kafkaFirst(systems), round);
-        }
-        Map<SystemUnderTest, Run> own = new LinkedHashMap<>();
-        order.forEach(system ->
-                own.put(system, new Run(round, system.option(), new LinkedHashMap<>(), new LinkedHashMap<>())));
-        runs.addAll(own.values());
-        for (List<Workload> group : byCluster(plan.workloads())) {
-            for (SystemUnderTest system : order) {
-                Deque<Workload> left = new ArrayDeque<>(group);
-                left.removeIf(workload -> !plan.runs(workload, system));
-                while (!left.isEmpty()) {
-                    measureOnOneCluster(system, left, own.get(system));
+    /** Measures on one cluster for each system that has a turn. */
+    private void measure(List<Workload> workloads, List<Turn> turns) throws IOException {
+        try (Stage stage = new Stage(
+                session, results, options.scale(), () -> comparison(false).write(saved))) {
+            for (Workload workload : workloads) {
+                List<Turn> planned = turns.stream()
+                        .filter(turn -> plan.runs(workload, turn.system()))
+                        .toList();
+                List<Turn> open = results.reopen(workload, planned);
+                Optional<String> missing = workload.missingProgram();
+                if (missing.isPresent()) {
+                    open.forEach(turn -> results.fail(workload, turn, missing.get()));
+                } else if (!open.isEmpty()) {
+                    measured.add(workload.option());
+                    stage.run(workload, open);
                 }
             }
         }
@@ -121,96 +134,6 @@ final class ComparisonRun {
         return systems.contains(SystemUnderTest.FLOTILLA_WRITE_CACHING) ? "write-caching" : ComparisonReport.MAIN_PART;
     }
 
-    /** A-B, then B-A: who comes first has a colder machine, and who comes second a disk that is still busy. */
-    static List<SystemUnderTest> order(List<SystemUnderTest> systems, int round) {
-        List<SystemUnderTest> order = new ArrayList<>(systems);
-        if (round % 2 == 0) {
-            Collections.reverse(order);
-        }
-        return order;
-    }
-
-    /** Groups workloads by the cluster that they run on: first those that share one, then each of the others. */
-    static List<List<Workload>> byCluster(List<Workload> workloads) {
-        Map<Boolean, List<Workload>> byShared = workloads.stream()
-                .collect(Collectors.partitioningBy(workload -> workload.cluster() == Workload.Cluster.SHARED));
-        List<List<Workload>> groups = new ArrayList<>(List.of(byShared.get(true)));
-        byShared.get(false).forEach(workload -> groups.add(List.of(workload)));
-        groups.removeIf(List::isEmpty);
-        return groups;
-    }
-
-    /** Takes workloads from {@code left} until none is left or one has failed, whose remains must not burden the next. */
-    private void measureOnOneCluster(SystemUnderTest system, Deque<Workload> left, Run run) throws IOException {
-        session.progress("round %d of %d: starting three brokers of %s", run.round(), rounds, system.option());
-        boolean started = false;
-        try (BenchCluster cluster = session.start(system, left.element().cluster())) {
-            started = true;
-            boolean usable = true;
-            while (usable && !left.isEmpty()) {
-                usable = measure(cluster, left.remove(), run) && cluster.allBrokersRun();
-            }
-            session.progress("deleting the cluster");
-        } catch (IOException | RuntimeException e) {
-            if (started) {
-                fail(run, "cluster", e);
-            }
-            while (!started && !left.isEmpty()) {
-                fail(run, left.remove().option(), e);
-            }
-        }
-    }
-
-    /** Returns whether the cluster is as the next workload expects it. */
-    private boolean measure(BenchCluster cluster, Workload workload, Run run) throws IOException {
-        String what = "round %d, %s, %s".formatted(run.round(), run.system(), workload.option());
-        if (workload == Workload.HIGHEST_RATE && !Kcat.isInstalled()) {
-            fail(run, workload.option(), new CommandException(Kcat.MISSING));
-            return true;
-        }
-        Step step = new Step(note -> session.progress("%s: %s", what, note), referenceRate);
-        step.progress("started at minute " + minutes());
-        try {
-            Map<String, Double> measured =
-                    step.run(workload.bound(options.scale()), () -> workload.measure(session.target(cluster, step)));
-            run.figures().put(workload.option(), measured);
-            step.progress(text(workload, measured));
-        } catch (CommandException e) {
-            if (!step.figures().isEmpty()) {
-                run.figures().put(workload.option(), step.figures());
-            }
-            fail(run, workload.option(), e);
-            return false;
-        } finally {
-            if (workload == Workload.LATENCY_FRACTIONS && referenceRate == 0) {
-                referenceRate = step.figures()
-                        .getOrDefault(LatencyCurve.HIGHEST_RATE, 0.0)
-                        .intValue();
-            }
-        }
-        comparison(false).write(saved);
-        return true;
-    }
-
-    /** A failure costs its row, unless this program is being ended. */
-    private void fail(Run run, String what, Exception failure) throws IOException {
-        if (session.ending()) {
-            throw new CommandException("interrupted");
-        }
-        String why = failure instanceof CommandException ? failure.getMessage() : failure.toString();
-        run.failures().put(what, why);
-        session.progress("round %d, %s, %s FAILED: %s", run.round(), run.system(), what, why);
-        comparison(false).write(saved);
-    }
-
-    /** A workload that is too short for a figure leaves it out. */
-    static String text(Workload workload, Map<String, Double> figures) {
-        return workload.metrics().stream()
-                .filter(metric -> figures.containsKey(metric.key()))
-                .map(metric -> String.format("%s %.2f", metric.key(), figures.get(metric.key())))
-                .collect(Collectors.joining(", "));
-    }
-
     private String command() {
         String names = plan.standard()
                 ? ""
@@ -221,11 +144,13 @@ final class ComparisonRun {
     }
 
     private long minutes() {
-        return (long) elapsed.seconds() / 60;
+        long before = earlier == null ? 0 : Long.parseLong(earlier.settings().getOrDefault("minutes", "0"));
+        return before + Math.round(elapsed.seconds() / 60);
     }
 
     private Comparison comparison(boolean finished) {
-        Map<String, String> settings = new LinkedHashMap<>();
+        Map<String, String> settings = new LinkedHashMap<>(earlier == null ? Map.of() : earlier.settings());
+        settings.put(Comparison.BYTES_PER_MB, "1000000");
         settings.put("heap", options.heap());
         settings.put("scale", Double.toString(options.scale()));
         settings.put("rounds", Integer.toString(rounds));
@@ -237,6 +162,12 @@ final class ComparisonRun {
         if (systems.contains(SystemUnderTest.FLOTILLA_OTHER)) {
             settings.put("other", otherBuild);
         }
-        return new Comparison(session.machine(), command(), settings, runs);
+        if (earlier != null && !measured.isEmpty()) {
+            String note = String.join(", ", measured) + " at commit "
+                    + session.machine().commit();
+            settings.merge("resumed", note, (before, now) -> before + "; " + now);
+        }
+        return new Comparison(
+                earlier == null ? session.machine() : earlier.machine(), command(), settings, results.runs());
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.bench;
 
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Workload;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -18,32 +19,44 @@ import org.jspecify.annotations.NullMarked;
 record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> references) {
     static final String STANDARD = "standard";
 
-    private static final Set<Workload> BESIDE_KAFKA = EnumSet.of(
-            Workload.STEADY_6K,
-            Workload.LATENCY_FRACTIONS,
-            Workload.CONSUME_1K,
-            Workload.HIGHEST_RATE,
-            Workload.IDLE_1000,
-            Workload.FAILOVER,
-            Workload.PARTITIONS_10K,
-            Workload.TOPICS_3K);
-
+    private static final Set<Workload> BESIDE_KAFKA =
+            EnumSet.of(Workload.STEADY_6K, Workload.HIGHEST_RATE, Workload.FAILOVER);
     private static final Set<Workload> BESIDE_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
-    private static final Set<Workload> ALONE = EnumSet.of(Workload.TOPICS_SERIES, Workload.PARTITIONS_100K);
+    private static final Set<Workload> ALONE = EnumSet.of(
+            Workload.CONSUME_1K,
+            Workload.VOLUME_16K,
+            Workload.LONG_LINE,
+            Workload.ROUND_TRIPS,
+            Workload.PARTITIONS_10K);
 
     static Plan of(List<Workload> workloads) {
         return new Plan(workloads, false, List.of());
     }
 
-    static Plan standardWith(List<SystemUnderTest> references) {
+    static Plan standardWith(List<SystemUnderTest> named, List<SystemUnderTest> references) {
         Set<Workload> all = EnumSet.copyOf(BESIDE_KAFKA);
-        all.addAll(BESIDE_THE_FLOOR);
+        if (named.contains(SystemUnderTest.BARE_DURABLE)) {
+            all.addAll(BESIDE_THE_FLOOR);
+        }
         all.addAll(ALONE);
         return new Plan(List.copyOf(all), true, references);
     }
 
-    int defaultRounds() {
-        return standard ? 1 : 2;
+    /** Groups the workloads by the cluster that they run on. */
+    List<List<Workload>> byCluster() {
+        List<List<Workload>> groups = new ArrayList<>();
+        for (Workload.Cluster kind : Workload.Cluster.values()) {
+            List<Workload> own = workloads.stream()
+                    .filter(workload -> workload.cluster() == kind)
+                    .toList();
+            if (kind.outlivesRounds() || kind == Workload.Cluster.SHARED) {
+                groups.add(own);
+            } else {
+                own.forEach(workload -> groups.add(List.of(workload)));
+            }
+        }
+        groups.removeIf(List::isEmpty);
+        return groups;
     }
 
     boolean runs(Workload workload, SystemUnderTest system) {
@@ -52,12 +65,12 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
 
     private boolean isNeeded(Workload workload, SystemUnderTest system) {
         if (references.contains(system)) {
-            return system.isStandIn() ? BESIDE_THE_FLOOR.contains(workload) : workload == Workload.PARTITIONS_10K;
+            return workload == Workload.PARTITIONS_10K;
         }
         return !system.isKafka() || BESIDE_KAFKA.contains(workload);
     }
 
-    /** The most GB that a cluster holds at a time. */
+    /** The most GB that brokers hold at a time. */
     double mostGb(double scale) {
         double kept = 0;
         double most = 0;

@@ -2,6 +2,7 @@ package io.flotilla.bench;
 
 import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.load.Measurement;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.profile.Collapsed;
@@ -34,14 +35,17 @@ final class ProfileRun {
         Profiler profiler = new Profiler(session.programs(), session.directory());
         for (SystemUnderTest system : options.systems(SystemUnderTest.FLOTILLA.option())) {
             for (Workload workload : workloads) {
-                take(profiler, system, workload, directory);
+                if (workload.isFor(system)) {
+                    take(profiler, system, workload, directory);
+                }
             }
         }
     }
 
     private void take(Profiler profiler, SystemUnderTest system, Workload workload, Path directory) throws IOException {
         session.progress("starting three brokers of %s", system.option());
-        try (BenchCluster cluster = session.start(system, workload.cluster())) {
+        try (BenchCluster cluster = session.start(system, workload.cluster());
+                Measurement measurement = workload.newMeasurement()) {
             // A broker that failover kills can tell nothing any more.
             List<Long> pids = workload.killsBroker()
                     ? cluster.pids().subList(0, cluster.pids().size() - 1)
@@ -50,7 +54,9 @@ final class ProfileRun {
                 session.progress("profile (%s) of %s under %s", event.option(), system.option(), workload.option());
                 profiler.start(pids, event);
             };
-            Map<String, Double> figures = workload.measure(session.target(cluster, begin));
+            session.resetMachine(workload);
+            measurement.warmUp(session.target(cluster));
+            Map<String, Double> figures = measurement.measure(session.target(cluster, begin));
             Map<String, Long> stacks = profiler.stop(pids);
             String title = system.label() + ", " + workload.option() + ", " + event.option() + " ("
                     + session.machine().date() + ", commit "

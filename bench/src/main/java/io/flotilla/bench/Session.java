@@ -105,34 +105,41 @@ final class Session implements AutoCloseable {
     /** @param moreProperties as {@link BenchCluster#start} takes them */
     BenchCluster start(SystemUnderTest system, String moreProperties) throws IOException {
         programs.fillMemory();
-        return start(system, programs, heap, moreProperties);
+        return start(system, programs, heap, moreProperties, false);
     }
 
     /** Starts a further cluster, and leaves the page cache to the one that runs. */
     BenchCluster startBeside(SystemUnderTest system, String moreProperties) throws IOException {
-        return start(system, programs, heap, moreProperties);
+        return start(system, programs, heap, moreProperties, false);
     }
 
     /** Starts the kind of cluster that a workload needs. */
     BenchCluster start(SystemUnderTest system, Workload.Cluster kind) throws IOException {
-        if (!smoke && (kind == Workload.Cluster.SHARED || kind == Workload.Cluster.SECURED)) {
-            programs.fillMemory();
-        }
         return switch (kind) {
-            case SHARED -> start(system, programs, heap, QUICK_DELETION);
-            case SECURED -> start(system, programs.secured(), heap, "");
-            case EMPTY -> start(system, programs, heap, "");
-            case LARGE -> start(system, programs, LARGE_HEAP, "");
+            case WARM, SHARED -> start(system, programs, heap, QUICK_DELETION, false);
+            case MODELLED -> start(system, programs.secured(false), heap, QUICK_DELETION, true);
+            case SECURED -> start(system, programs.secured(true), heap, "", false);
+            case EMPTY -> start(system, programs, heap, "", false);
+            case LARGE -> start(system, programs, LARGE_HEAP, "", false);
         };
     }
 
-    private BenchCluster start(SystemUnderTest system, Programs programs, String heap, String moreProperties)
+    private BenchCluster start(
+            SystemUnderTest system, Programs programs, String heap, String moreProperties, boolean modelled)
             throws IOException {
         boolean isOther = system == SystemUnderTest.FLOTILLA_OTHER;
         String properties = moreProperties + (isOther ? otherProperties : "");
-        BenchCluster cluster = BenchCluster.start(system, installation, processes, programs, heap, properties);
+        BenchCluster cluster = BenchCluster.start(system, programs, heap, properties, modelled);
         cluster.createAcls(isOther ? otherAcls : 0);
         return cluster;
+    }
+
+    /** Gives a measurement the same machine whatever ran before it: no unwritten pages, and no free memory if it writes records. */
+    void resetMachine(Workload workload) throws IOException {
+        programs.syncDisk();
+        if (!smoke && workload.cluster() != Workload.Cluster.EMPTY && workload.cluster() != Workload.Cluster.LARGE) {
+            programs.fillMemory();
+        }
     }
 
     Target target(BenchCluster cluster) {
@@ -143,8 +150,8 @@ final class Session implements AutoCloseable {
         return new Target(cluster, cluster.programs(), scale, smoke, new Step(note -> {}, 0), onMeasured);
     }
 
-    Target target(BenchCluster cluster, Step step) {
-        return new Target(cluster, cluster.programs(), scale, smoke, step, () -> {});
+    Target target(BenchCluster cluster, Step step, Target.Begin onMeasured) {
+        return new Target(cluster, cluster.programs(), scale, smoke, step, onMeasured);
     }
 
     /** Tells the user how far it is. */

@@ -8,7 +8,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -33,6 +32,10 @@ class BenchCommandTest {
                 "--data /does/not/exist | --data /does/not/exist: must be a directory that exists",
                 "--systems flotilla-other | --systems flotilla-other goes together with --other or --other-options",
                 "--from pom.xml | --from pom.xml: must be the raw figures of a comparison",
+                "--resume pom.xml | --resume pom.xml: must be the raw figures of a comparison",
+                "--resume a --from b | --resume excludes --from and --profile",
+                "--redo failover | --redo needs --resume",
+                "--resume a --redo quota | takes only workloads of that run",
                 "--other . | --other .: must be a directory with a bin/flotilla",
                 "--workloads failover --other . | --systems flotilla-other goes together with --other or --other-options",
                 "--systems flotilla-other --other src | --other src: must be a directory with a bin/flotilla",
@@ -70,19 +73,13 @@ class BenchCommandTest {
     @EnabledOnOs(value = OS.LINUX, disabledReason = "takes /proc for a full disk")
     void aFullDiskIsRefused() {
         whatIsWrongIsSaidBeforeAnythingStarts(
-                "--data /proc", "0 GB are free in /proc, and brokers may need 41; choose another --data");
+                "--data /proc", "0 GB are free in /proc, and brokers may need 12; choose another --data");
     }
 
     @Test
     void theHelpNamesEveryWorkload() {
         assertThat(new CommandLine(new BenchCommand()).getUsageMessage())
                 .contains(Arrays.stream(Workload.values()).map(Workload::option).toList());
-    }
-
-    @Test
-    void aFigureThatAShortRunDoesNotHaveIsNotTold() {
-        assertThat(ComparisonRun.text(Workload.LATENCY_1K, Map.of("p50_ms", 1.0, "p99_ms", 2.5)))
-                .isEqualTo("p50_ms 1.00, p99_ms 2.50");
     }
 
     @Test
@@ -93,15 +90,14 @@ class BenchCommandTest {
 
     @Test
     void theStandardPlanRunsReferencesOnlyWhereTheReportNeedsThem() {
-        Plan plan = Plan.standardWith(List.of(SystemUnderTest.BARE_DURABLE, SystemUnderTest.FLOTILLA_OTHER));
+        Plan plan = Plan.standardWith(List.of(SystemUnderTest.BARE_DURABLE), List.of(SystemUnderTest.FLOTILLA_OTHER));
 
         assertThat(workloads(plan, SystemUnderTest.FLOTILLA)).isEqualTo(plan.workloads());
         assertThat(workloads(plan, SystemUnderTest.FLOTILLA_OTHER)).containsExactly(Workload.PARTITIONS_10K);
         assertThat(workloads(plan, SystemUnderTest.BARE_DURABLE))
                 .containsExactly(Workload.PRODUCE_1K, Workload.SPREAD_300);
         assertThat(workloads(plan, SystemUnderTest.KAFKA))
-                .contains(Workload.PARTITIONS_10K, Workload.TOPICS_3K)
-                .doesNotContain(Workload.PARTITIONS_100K);
+                .containsExactly(Workload.STEADY_6K, Workload.HIGHEST_RATE, Workload.FAILOVER);
     }
 
     private static List<Workload> workloads(Plan plan, SystemUnderTest system) {
@@ -112,11 +108,18 @@ class BenchCommandTest {
 
     @Test
     void namedWorkloadsRunOnTheClustersTheyNeed() {
-        Plan plan = Plan.of(List.of(Workload.QUOTA, Workload.FAILOVER, Workload.TLS_1K, Workload.PARTITIONS_10K));
+        Plan plan = Plan.of(List.of(
+                Workload.STEADY_6K,
+                Workload.SHARE_8,
+                Workload.QUOTA,
+                Workload.FAILOVER,
+                Workload.TLS_1K,
+                Workload.PARTITIONS_10K));
 
-        assertThat(ComparisonRun.byCluster(workloads(plan, SystemUnderTest.KAFKA)))
+        assertThat(plan.byCluster())
                 .containsExactly(
-                        List.of(Workload.QUOTA, Workload.FAILOVER),
+                        List.of(Workload.STEADY_6K, Workload.FAILOVER),
+                        List.of(Workload.SHARE_8, Workload.QUOTA),
                         List.of(Workload.TLS_1K),
                         List.of(Workload.PARTITIONS_10K));
     }
@@ -125,7 +128,8 @@ class BenchCommandTest {
     void everySecondRoundIsTheOtherWayRound() {
         List<SystemUnderTest> systems = List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.KAFKA);
 
-        assertThat(ComparisonRun.order(systems, 1)).containsExactly(SystemUnderTest.FLOTILLA, SystemUnderTest.KAFKA);
-        assertThat(ComparisonRun.order(systems, 2)).containsExactly(SystemUnderTest.KAFKA, SystemUnderTest.FLOTILLA);
+        assertThat(Turn.alternating(systems, 3))
+                .map(turn -> turn.round() + " " + turn.system().option())
+                .containsExactly("1 flotilla", "1 kafka", "2 kafka", "2 flotilla", "3 flotilla", "3 kafka");
     }
 }

@@ -1,10 +1,7 @@
 package io.flotilla.bench.cluster;
 
-import io.flotilla.cli.local.OwnSession;
 import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,50 +24,26 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Three brokers of one system on free ports of 127.0.0.1, with empty disks at first. Closing kills them and deletes their data. */
 public final class BenchCluster implements AutoCloseable {
-    private static final int BROKERS = 3;
+    private static final int BROKERS = Launcher.BROKERS;
     private static final String READY_TOPIC = "bench-ready";
     private static final int READY_SECONDS = 300;
     private static final int STOP_SECONDS = 90;
     private static final int CALL_SECONDS = 120;
     private static final int POLL_MS = 100;
     private static final int ACLS_PER_REQUEST = 1_000;
-    private static final int LOG_LINES = 5;
-
-    /** The default of {@code KAFKA_JVM_PERFORMANCE_OPTS} in Kafka's start script. */
-    private static final List<String> KAFKA_JVM_OPTIONS = List.of(
-            "-server",
-            "-XX:+UseG1GC",
-            "-XX:MaxGCPauseMillis=20",
-            "-XX:InitiatingHeapOccupancyPercent=35",
-            "-XX:+ExplicitGCInvokesConcurrent",
-            "-XX:MaxInlineLevel=15",
-            "-Djava.awt.headless=true");
 
     private final SystemUnderTest system;
-    private final Installation installation;
     private final OwnProcesses processes;
     private final Programs programs;
-    private final String heap;
-    private final Path directory;
-    private final List<Integer> ports;
+    private final Launcher launcher;
     private final List<Process> brokers = new ArrayList<>();
     private Admin admin;
 
-    private BenchCluster(
-            SystemUnderTest system,
-            Installation installation,
-            OwnProcesses processes,
-            Programs programs,
-            String heap,
-            List<Integer> ports)
-            throws IOException {
+    private BenchCluster(SystemUnderTest system, Programs programs, String heap) throws IOException {
         this.system = system;
-        this.installation = installation;
-        this.processes = processes;
+        this.processes = programs.processes();
         this.programs = programs;
-        this.heap = heap;
-        this.ports = ports;
-        this.directory = Files.createTempDirectory(processes.directory(), system.option() + "-");
+        this.launcher = new Launcher(system, programs, heap);
     }
 
     /**
@@ -78,23 +51,14 @@ public final class BenchCluster implements AutoCloseable {
      *
      * @param heap of each broker, as JVMs take it: {@code 1g}
      * @param moreProperties lines for the {@code server.properties} of each, of properties that all systems know
+     * @param modelled whether the brokers run on {@link ModelledHardware}
      */
     public static BenchCluster start(
-            SystemUnderTest system,
-            Installation installation,
-            OwnProcesses processes,
-            Programs programs,
-            String heap,
-            String moreProperties)
+            SystemUnderTest system, Programs programs, String heap, String moreProperties, boolean modelled)
             throws IOException {
-        List<Integer> free = FreePorts.find(2 * BROKERS);
-        List<Integer> ports = free.subList(0, BROKERS);
-        BenchCluster cluster = new BenchCluster(system, installation, processes, programs, heap, ports);
+        BenchCluster cluster = new BenchCluster(system, programs, heap);
         try {
-            cluster.writeProperties(free.subList(BROKERS, free.size()), moreProperties);
-            if (system.isKafka()) {
-                cluster.formatKafka();
-            }
+            cluster.launcher.prepare(moreProperties, modelled);
             cluster.startBrokers();
             return cluster;
         } catch (IOException | RuntimeException e) {
@@ -109,7 +73,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** For clients' {@code bootstrap.servers}. */
     public String bootstrap() {
-        return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        return launcher.clientPorts().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
     /** Process ids of brokers 1, 2 and 3. */
@@ -117,51 +81,16 @@ public final class BenchCluster implements AutoCloseable {
         return brokers.stream().map(Process::pid).toList();
     }
 
-    private Path properties(int id) {
-        return directory.resolve("server-" + id + ".properties");
-    }
-
-    private Path log(int id) {
-        return directory.resolve("broker-" + id + ".log");
-    }
-
-    private void writeProperties(List<Integer> otherPorts, String more) throws IOException {
-        for (int id = 1; id <= BROKERS; id++) {
-            Path data = directory.resolve("data-" + id);
-            Files.writeString(
-                    properties(id),
-                    programs.security().apply(system, ServerProperties.of(system, id, ports, otherPorts, data)) + more);
-        }
-    }
-
-    private void formatKafka() throws IOException {
-        for (int id = 1; id <= BROKERS; id++) {
-            programs.kafkaTool(
-                    "kafka.tools.StorageTool",
-                    60,
-                    "format",
-                    "-t",
-                    ServerProperties.KAFKA_CLUSTER_ID,
-                    "-c",
-                    properties(id));
-        }
+    /** Only for a cluster that was started on it. */
+    public ModelledHardware hardware() {
+        return launcher.hardware();
     }
 
     /** Starts all brokers on what they have stored; returns when they serve. */
     public void startBrokers() throws IOException {
         int programsNeeded = system.isStandIn() ? 1 : BROKERS;
         for (int id = 1; id <= programsNeeded; id++) {
-            List<String> command = new ArrayList<>(List.of(OwnSession.program()));
-            command.addAll(programs.pinning().broker(command(id)));
-            ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().put("FLOTILLA_HEAP", heap);
-            builder.environment().put("FLOTILLA_NO_BUILD", "1");
-            // Not those that this program itself may have been started with: the command on the page does not tell
-            // them.
-            builder.environment()
-                    .put("FLOTILLA_OPTS", system == SystemUnderTest.FLOTILLA_OTHER ? installation.otherOptions() : "");
-            builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
-            brokers.add(processes.start(builder));
+            brokers.add(launcher.start(id));
         }
         Properties settings = ClientSettings.read(programs.security().adminFile());
         settings.putAll(Map.of(
@@ -181,31 +110,15 @@ public final class BenchCluster implements AutoCloseable {
         awaitServing();
     }
 
-    private List<String> command(int id) throws IOException {
-        return switch (system) {
-            case FLOTILLA, FLOTILLA_WRITE_CACHING, FLOTILLA_OTHER -> flotilla(id);
-            case KAFKA, KAFKA_FSYNC -> kafka(id);
-            case BARE_DURABLE -> programs.ownCommand(InstantBrokers.class, portList(), directory);
-        };
-    }
-
-    private String portList() {
-        return ports.stream().map(String::valueOf).collect(Collectors.joining(","));
-    }
-
-    private List<String> flotilla(int id) {
-        return List.of(
-                Installation.script(installation.home(system)).toString(),
-                "start",
-                properties(id).toString());
-    }
-
-    private List<String> kafka(int id) throws IOException {
-        List<String> options = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap));
-        options.addAll(KAFKA_JVM_OPTIONS);
-        List<String> command = programs.kafkaCommand(options, "kafka.Kafka");
-        command.add(properties(id).toString());
-        return command;
+    /** Restarts the brokers that were killed; returns when they serve and have caught up. */
+    public void restartDeadBrokers() throws IOException {
+        for (int i = 0; i < brokers.size(); i++) {
+            if (!brokers.get(i).isAlive()) {
+                processes.forget(brokers.set(i, launcher.start(i + 1)));
+            }
+        }
+        awaitServing();
+        leaders().awaitInSync(READY_TOPIC);
     }
 
     private void awaitServing() throws IOException {
@@ -214,12 +127,12 @@ public final class BenchCluster implements AutoCloseable {
             for (int i = 0; i < brokers.size(); i++) {
                 if (!brokers.get(i).isAlive()) {
                     throw new CommandException("broker " + (i + 1) + " of " + system.option() + " has ended; "
-                            + "the end of its log:\n" + logTail(i + 1));
+                            + "the end of its log:\n" + launcher.logTail(i + 1));
                 }
             }
             if (System.nanoTime() > deadline) {
                 throw new CommandException(system.option() + " does not serve after " + READY_SECONDS
-                        + " s; the end of broker 1's log:\n" + logTail(1));
+                        + " s; the end of broker 1's log:\n" + launcher.logTail(1));
             }
             pause();
         }
@@ -246,13 +159,6 @@ public final class BenchCluster implements AutoCloseable {
         } catch (ExecutionException e) {
             return e.getCause() instanceof TopicExistsException;
         }
-    }
-
-    private String logTail(int id) throws IOException {
-        List<String> lines = Files.readAllLines(log(id));
-        return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()).stream()
-                .map(line -> "  " + line)
-                .collect(Collectors.joining("\n"));
     }
 
     /** Makes a topic with three replicas of each partition; returns once every partition has a leader. */
@@ -311,7 +217,14 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     public boolean hasTopic(String topic) {
-        return result("listing topics", admin.listTopics().names()).contains(topic);
+        return topics().contains(topic);
+    }
+
+    /** The topics that workloads have created. */
+    public List<String> topics() {
+        return result("listing topics", admin.listTopics().names()).stream()
+                .filter(topic -> topic.startsWith("bench-") && !topic.equals(READY_TOPIC))
+                .toList();
     }
 
     private static <T> T result(String what, KafkaFuture<T> future) {
@@ -410,9 +323,7 @@ public final class BenchCluster implements AutoCloseable {
                 broker.destroyForcibly().waitFor();
                 processes.forget(broker);
             }
-            OwnProcesses.deleteCluster(directory);
-        } catch (IOException e) {
-            throw new CommandException("could not delete " + directory + ": " + e);
+            launcher.delete();
         } catch (InterruptedException e) {
             throw interrupted();
         }

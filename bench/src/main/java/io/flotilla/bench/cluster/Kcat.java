@@ -1,13 +1,11 @@
 package io.flotilla.bench.cluster;
 
 import io.flotilla.cli.options.CommandException;
-import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
@@ -15,9 +13,6 @@ import org.jspecify.annotations.NullMarked;
 /** Produces a file of 1 KB records with kcat, which takes far less CPU than a Java producer. Closing deletes the file. */
 @NullMarked
 public final class Kcat implements AutoCloseable {
-    public static final String MISSING =
-            "kcat is not on the PATH, so highest_rate cannot be measured; install it, such as with apt install kcat";
-
     /** The file repeats one block of so many records. */
     private static final int BLOCK_RECORDS = 1_000;
 
@@ -38,21 +33,11 @@ public final class Kcat implements AutoCloseable {
         this.records = records;
     }
 
-    public static boolean isInstalled() {
-        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "kcat")));
-    }
-
     /**
      * Writes the file, in memory if there is room: reading it must not load the measured disk, and a pipe would wake its writer for
      * every few records.
-     *
-     * @throws CommandException if kcat is missing
      */
     public static Kcat prepare(BenchCluster cluster, long blocks) throws IOException {
-        if (!isInstalled()) {
-            throw new CommandException(MISSING);
-        }
         boolean inMemory = Files.isWritable(MEMORY) && MEMORY.toFile().getUsableSpace() > 2 * blocks * BLOCK_BYTES;
         Path records =
                 Files.createTempFile(inMemory ? MEMORY : cluster.programs().directory(), "flotilla-bench-", ".txt");

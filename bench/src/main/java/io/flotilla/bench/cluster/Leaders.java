@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -13,6 +14,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.NullMarked;
 
 /** Waits for the leaders of a topic's partitions. All methods block, and throw {@link CommandException} after five minutes. */
@@ -34,13 +36,37 @@ public final class Leaders {
 
     /** Waits until the cluster's metadata names another leader than this broker for every partition. */
     public void awaitOtherThan(int broker, String topic) {
+        awaitAll(
+                topic,
+                "have no leader",
+                partition -> partition.leader() != null
+                        && !partition.leader().isEmpty()
+                        && partition.leader().id() != broker);
+    }
+
+    /** Waits until every partition's first replica leads it, so that each broker has its share and no leader is about to move. */
+    public void awaitPreferred(String topic) {
+        awaitAll(
+                topic,
+                "lack their preferred leader",
+                partition -> partition.leader() != null
+                        && partition.leader().id()
+                                == partition.replicas().get(0).id());
+    }
+
+    void awaitInSync(String topic) {
+        awaitAll(
+                topic,
+                "have a replica out of sync",
+                partition -> partition.isr().size() == partition.replicas().size());
+    }
+
+    private void awaitAll(String topic, String problem, Predicate<TopicPartitionInfo> condition) {
         poll(
-                topic + " has partitions without a leader",
+                "some partitions of " + topic + " " + problem,
                 () -> admin.describeTopics(List.of(topic)).allTopicNames().thenApply(topics -> topics.values().stream()
                         .flatMap(description -> description.partitions().stream())
-                        .allMatch(partition -> partition.leader() != null
-                                && !partition.leader().isEmpty()
-                                && partition.leader().id() != broker)));
+                        .allMatch(condition)));
     }
 
     /** Waits until every partition's leader answers with its offsets. Kafka names a leader before that broker has created the log. */

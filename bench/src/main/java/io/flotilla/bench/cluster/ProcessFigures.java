@@ -17,6 +17,9 @@ public final class ProcessFigures {
     /** The same of children that have ended comes so many fields later. */
     private static final int ENDED_CHILDREN = 2;
 
+    /** In the first line of {@code /proc/stat}. */
+    private static final int STEAL_TIME = 8;
+
     private ProcessFigures() {}
 
     /** CPU seconds it has taken so far, in user and system mode; 0 when it has ended. */
@@ -92,6 +95,16 @@ public final class ProcessFigures {
     /** Memory of the machine, in MiB. */
     public static long memoryMb() {
         return number(read(Path.of("/proc/meminfo")), "MemTotal:") / 1024;
+    }
+
+    /** Memory that not even the page cache uses, in MiB. */
+    static long freeMemoryMb() {
+        return number(read(Path.of("/proc/meminfo")), "MemFree:") / 1024;
+    }
+
+    /** Seconds that all of this virtual machine's cores together have waited for their host. */
+    public static double stolenSeconds() {
+        return Long.parseLong(read(Path.of("/proc/stat")).split("\\s+")[STEAL_TIME]) / TICKS_PER_SECOND;
     }
 
     /** The number in the line that begins so, or 0. */

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.SPARSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.flotilla.cli.options.CommandException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -33,6 +35,14 @@ public final class Programs {
         this.processes = processes;
     }
 
+    Installation installation() {
+        return installation;
+    }
+
+    OwnProcesses processes() {
+        return processes;
+    }
+
     Security security() {
         return security;
     }
@@ -41,10 +51,10 @@ public final class Programs {
         return pinning;
     }
 
-    /** Returns programs like these for a cluster with TLS, passwords and ACLs. */
-    public Programs secured() throws IOException {
+    /** Returns programs like these for a cluster with or without TLS, passwords and ACLs. */
+    public Programs secured(boolean secure) throws IOException {
         Path directory = Files.createTempDirectory(processes.directory(), "security-");
-        return new Programs(installation, processes, Security.create(directory, true), pinning);
+        return new Programs(installation, processes, Security.create(directory, secure), pinning);
     }
 
     /** A directory for inputs of programs; it is deleted at the end. */
@@ -102,15 +112,25 @@ public final class Programs {
      * writes files next.
      */
     public void fillMemory() throws IOException {
-        Path file = processes.directory().resolve("nothing");
+        Path file = Files.createTempFile(processes.directory(), "nothing-", "");
         try (FileChannel channel = FileChannel.open(file, CREATE, READ, WRITE, SPARSE)) {
-            long end = ProcessFigures.memoryMb() << 20;
+            long end = ProcessFigures.freeMemoryMb() << 20;
             channel.write(ByteBuffer.allocate(1), end);
             ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
             for (long at = 0; at < end; at += PIECE_BYTES) {
                 channel.read(piece.clear(), at);
             }
         }
+    }
+
+    /** Writes the page cache to the disk, so that no system pays for what another has left there. */
+    public void syncDisk() throws IOException {
+        run("sync", new ArrayList<>(List.of("sync", "-f")), 300, directory());
+    }
+
+    public static boolean isInstalled(String program) {
+        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
     }
 
     /** CPU seconds that programs have taken which were run to their end. */

@@ -37,6 +37,18 @@ final class ServerProperties {
                 """.formatted(id, data.toString().replace("\\", "\\\\"), id) + own + variant;
     }
 
+    /** Changes a Flotilla broker's properties so that its peers connect through a proxy, and clients do not. */
+    static String behindProxies(String properties, int id, List<Integer> peerPorts, List<Integer> proxyPorts) {
+        String listeners = """
+                $0,PEER://127.0.0.1:%d
+                advertised.$0,PEER://127.0.0.1:%d
+                listener.security.protocol.map=PLAINTEXT:PLAINTEXT,PEER:PLAINTEXT
+                inter.broker.listener.name=PEER""".formatted(peerPorts.get(id - 1), proxyPorts.get(id - 1));
+        return properties
+                .replaceFirst("(?m)^listeners=.*", listeners)
+                .replaceFirst("(?<=quorum.voters=).*", voters(proxyPorts));
+    }
+
     private static String flotilla(int id, List<Integer> ports, List<Integer> metricsPorts) {
         return """
                 listeners=PLAINTEXT://127.0.0.1:%d

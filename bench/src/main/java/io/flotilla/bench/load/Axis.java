@@ -17,12 +17,12 @@ public enum Axis {
             true,
             List.of(1, 10, 100, 300, 1_000, 2_000, 5_000),
             List.of(
-                    Metric.more("mb_s", "MB/s"),
-                    Metric.less("p99_ms", "ms"),
-                    Metric.less("cpu_pct_per_broker", "% of a core, idle"),
-                    Metric.less("rss_mb_per_broker", "MiB"),
-                    Metric.less("led_s", "s"),
-                    Metric.less("restart_s", "s"))) {
+                    new Metric("mb_s", "MB/s"),
+                    new Metric("p99_ms", "ms"),
+                    new Metric("cpu_pct_per_broker", "% of a core, idle"),
+                    new Metric("rss_mb_per_broker", "MiB"),
+                    new Metric("led_s", "s"),
+                    new Metric("restart_s", "s"))) {
         @Override
         public Map<String, Double> measure(Target target, int partitions) throws IOException {
             long begin = System.nanoTime();
@@ -51,10 +51,10 @@ public enum Axis {
             false,
             List.of(1, 10, 100, 500, 1_000, 2_000),
             List.of(
-                    Metric.more("requests_s", "requests/s"),
-                    Metric.less("p50_ms", "ms"),
-                    Metric.less("p99_ms", "ms"),
-                    Metric.less("rss_mb_per_broker", "MiB"))) {
+                    new Metric("requests_s", "requests/s"),
+                    new Metric("p50_ms", "ms"),
+                    new Metric("p99_ms", "ms"),
+                    new Metric("rss_mb_per_broker", "MiB"))) {
         @Override
         public Map<String, Double> measure(Target target, int connections) throws IOException {
             if (!target.cluster().hasTopic(TOPIC)) {
@@ -71,7 +71,7 @@ public enum Axis {
             "bytes of a record, over 6 partitions; p99 at 4 MB/s",
             false,
             List.of(100, 1_000, 10_000, 100_000, 1_000_000),
-            List.of(Metric.more("mb_s", "MB/s"), Metric.less("p99_ms", "ms"), Metric.less("cpu_s_per_gb", "s/GB"))) {
+            List.of(new Metric("mb_s", "MB/s"), new Metric("p99_ms", "ms"), new Metric("cpu_s_per_gb", "s/GB"))) {
         @Override
         public Map<String, Double> measure(Target target, int bytes) throws IOException {
             String topic = TOPIC + "-" + bytes;

@@ -16,11 +16,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class EventLoopsLoad {
     static final List<Metric> METRICS = List.of(
-            Metric.more("one_loop_requests_s", "1/s"),
-            Metric.less("one_loop_cores", "busy"),
-            Metric.more("two_loops_requests_s", "1/s"),
-            Metric.less("two_loops_cores", "busy"),
-            Metric.more("speed_up", "two to one").withTarget(1.7));
+            new Metric("one_loop_requests_s", "1/s"),
+            new Metric("one_loop_cores", "busy"),
+            new Metric("two_loops_requests_s", "1/s"),
+            new Metric("two_loops_cores", "busy"),
+            new Metric("speed_up", "two to one"));
 
     private static final int TURN_MS = 1_000;
 

@@ -6,18 +6,23 @@ import java.util.List;
 import java.util.Map;
 
 /** How long acknowledgements stay away when a broker dies, and whether any record is lost or stored twice. */
-final class Failover {
+final class Failover implements Measurement {
     private static final int TIMEOUT_SECONDS = 300;
-    private static final int SECONDS = 40;
-    /** Kafka needs more than ten seconds to notice, so a shorter run would show nothing. */
-    private static final int LEAST_SECONDS = 28;
 
-    private Failover() {}
+    /** The kill comes after a quarter, and Kafka needs more than ten seconds to notice it. */
+    private static final int SECONDS = 20;
 
-    static Map<String, Double> measure(Target target) throws IOException {
-        String topic = "bench-failover";
-        target.cluster().createTopic(topic, FailoverLoad.PARTITIONS);
-        int seconds = target.count(target.seconds(SECONDS, LEAST_SECONDS), 4);
+    private int topics;
+
+    /** A new topic gives the broker that the last round killed its share of the leaders. */
+    @Override
+    public Map<String, Double> measure(Target target) throws IOException {
+        if (topics > 0) {
+            target.cluster().restartDeadBrokers();
+        }
+        String topic = "bench-failover-" + topics++;
+        target.createBalancedTopic(topic, FailoverLoad.PARTITIONS);
+        int seconds = target.count(SECONDS, 4);
         List<Long> pids = target.cluster().pids();
         target.onMeasured().begin();
         long victim = pids.get(pids.size() - 1);

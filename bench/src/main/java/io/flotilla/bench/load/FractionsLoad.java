@@ -26,10 +26,10 @@ public final class FractionsLoad {
 
     static final List<Metric> METRICS = SUFFIXES.stream()
             .flatMap(suffix -> Stream.of(
-                    Metric.more(Latency.RATE + suffix, Metric.RECORDS),
-                    Metric.less("p50_ms" + suffix, "ms"),
-                    Metric.less("p99_ms" + suffix, "ms", suffix.equals(HALF) ? 0.25 : Double.NaN, Double.NaN),
-                    Metric.less("cpu_s_per_gb" + suffix, "s/GB"),
+                    new Metric(Latency.RATE + suffix, Metric.RECORDS),
+                    new Metric("p50_ms" + suffix, "ms"),
+                    new Metric("p99_ms" + suffix, "ms"),
+                    new Metric("cpu_s_per_gb" + suffix, "s/GB"),
                     Metric.COMPILING.withKey(Jvms.COMPILING + suffix)))
             .toList();
 
@@ -41,7 +41,7 @@ public final class FractionsLoad {
     private static final List<Integer> SMOKE_RATES = List.of(200, 400);
     private static final String TOPIC = "bench-fractions";
     private static final int WARM_UP_RATE = 12_000;
-    private static final int MAX_WARM_UP_SECONDS = 45;
+    private static final int MAX_WARM_UP_SECONDS = 150;
     private static final int MAX_WARM_UP_SECONDS_PER_RATE = 10;
     private static final int SEARCH_STEP_SECONDS = 4;
     private static final int TIMEOUT_SECONDS = 1_200;

@@ -11,10 +11,10 @@ import org.jspecify.annotations.NullMarked;
 /** How fast a share group drains a queue, and how soon a large consumer group settles. */
 @NullMarked
 final class Groups {
-    static final List<Metric> SHARE_METRICS = List.of(
-            Metric.more("records_s", "1/s", 1.5, Double.NaN), Metric.less("cpu_s_per_gb", "s/GB", 0.5, Double.NaN));
+    static final List<Metric> SHARE_METRICS =
+            List.of(new Metric("records_s", "1/s"), new Metric("cpu_s_per_gb", "s/GB"));
     static final List<Metric> REBALANCE_METRICS =
-            List.of(Metric.less("settle_s", "s", 1.0, Double.NaN), Metric.less("produce_max_ms", "ms"));
+            List.of(new Metric("settle_s", "s"), new Metric("produce_max_ms", "ms"));
 
     private static final String QUEUE = "bench-queue";
     private static final int RECORD_BYTES = 1024;

@@ -1,53 +1,72 @@
 package io.flotilla.bench.load;
 
+import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.Kcat;
 import io.flotilla.bench.load.clients.Stopwatch;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The most that brokers take from a load that leaves them the CPU, and what a gigabyte then costs. */
 @NullMarked
-final class HighestRate {
+final class HighestRate implements Measurement {
     static final List<Metric> METRICS = List.of(
-            Metric.more("mb_s", "MB/s", 2.5, Double.NaN),
-            Metric.less("cpu_s_per_gb", "s/GB", 0.3, Double.NaN),
-            Metric.less("client_cpu_s_per_gb", "s/GB"),
-            Metric.COMPILING);
+            new Metric("mb_s", "MB/s"),
+            new Metric("cpu_s_per_gb", "s/GB"),
+            new Metric("disk_bytes_per_byte", "per replica"));
 
-    private static final String TOPIC = "bench-highest";
-
-    /** 2 GB, for the warm-up and for each attempt. */
+    /** 2 GB, for the warm-up and for each round. */
     private static final int BLOCKS = 2_000;
 
-    private static final int ATTEMPTS = 3;
+    private @Nullable Kcat kcat;
+    private int topics;
 
-    private HighestRate() {}
-
-    static Map<String, Double> measure(Target target) throws IOException {
-        long blocks = target.count((int) Math.min(BLOCKS, target.scaled(2L * BLOCKS, 1)), 5);
-        target.cluster().createTopic(TOPIC, 6);
-        target.step().progress("warming up");
-        try (Kcat kcat = Kcat.prepare(target.cluster(), blocks)) {
-            kcat.produce(TOPIC);
-            target.onMeasured().begin();
-            target.step().save(target.settled(ATTEMPTS, () -> send(target, kcat, blocks)));
-        }
-        target.discard(TOPIC);
-        return target.step().figures();
+    @Override
+    public void warmUp(Target target) throws IOException {
+        kcat = Kcat.prepare(target.cluster(), blocks(target));
+        measure(target.unprofiled());
+        cleanUp(target);
     }
 
-    private static Map<String, Double> send(Target target, Kcat kcat, long blocks) throws IOException {
-        target.step().progress("measuring");
-        double cpuBefore = target.cluster().cpuSeconds();
+    @Override
+    public Map<String, Double> measure(Target target) throws IOException {
+        String topic = "bench-highest-" + topics++;
+        target.createBalancedTopic(topic, 6);
+        target.onMeasured().begin();
+        return target.settled(1, () -> send(target, topic));
+    }
+
+    @Override
+    public void cleanUp(Target target) {
+        target.discardAll();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (kcat != null) {
+            kcat.close();
+        }
+    }
+
+    private Map<String, Double> send(Target target, String topic) throws IOException {
+        BenchCluster cluster = target.cluster();
+        double cpuBefore = cluster.cpuSeconds();
         double clientBefore = target.programs().cpuSeconds();
+        long writtenBefore = cluster.writtenBytes();
         Stopwatch stopwatch = new Stopwatch();
-        kcat.produce(TOPIC);
-        double bytes = (double) blocks * Kcat.BLOCK_BYTES;
+        Objects.requireNonNull(kcat).produce(topic);
+        double bytes = (double) blocks(target) * Kcat.BLOCK_BYTES;
         return Map.of(
-                "mb_s", bytes / (1 << 20) / stopwatch.seconds(),
-                "cpu_s_per_gb", (target.cluster().cpuSeconds() - cpuBefore) * 1e9 / bytes,
-                "client_cpu_s_per_gb", (target.programs().cpuSeconds() - clientBefore) * 1e9 / bytes);
+                "mb_s", bytes / 1e6 / stopwatch.seconds(),
+                "cpu_s_per_gb", (cluster.cpuSeconds() - cpuBefore) * 1e9 / bytes,
+                "client_cpu_s_per_gb", (target.programs().cpuSeconds() - clientBefore) * 1e9 / bytes,
+                "disk_bytes_per_byte", (cluster.writtenBytes() - writtenBefore) / bytes / cluster.size());
+    }
+
+    private static int blocks(Target target) {
+        return target.count((int) Math.min(BLOCKS, target.scaled(2L * BLOCKS, 1)), 5);
     }
 }

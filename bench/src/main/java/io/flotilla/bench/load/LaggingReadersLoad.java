@@ -20,7 +20,7 @@ import java.util.TreeMap;
 public final class LaggingReadersLoad {
     private static final int RECORD_BYTES = 1024;
     private static final int LINGER_MS = 5;
-    private static final double BYTES_PER_MB = 1 << 20;
+    private static final double BYTES_PER_MB = 1e6;
 
     private final PacedProducer producer;
     private final String topic;

@@ -9,15 +9,13 @@ import java.util.Map;
 
 /** How long things take under a load that leaves room. */
 public final class Latency {
-    /** The shortest measurement whose p99 is published without a mark. */
+    /** The shortest measurement, all rounds together, whose p99 is published without a mark. */
     public static final int P99_SECONDS = 60;
 
     /** The figure with the offered rate. */
     public static final String RATE = "records_s";
 
-    private static final int STEADY_RECORDS_PER_SECOND = 6_000;
     private static final int SMOKE_RECORDS_PER_SECOND = 200;
-    private static final int MAX_STEADY_WARM_UP_SECONDS = 150;
     private static final int RECORDS_PER_SECOND = 4_000;
     private static final int RECORD_BYTES = 1024;
     private static final int TIMEOUT_SECONDS = 900;
@@ -39,18 +37,6 @@ public final class Latency {
         target.step().save(figures);
         target.discard("bench-spread");
         return figures;
-    }
-
-    /** It is the first workload on a cluster, so it has the longest warm-up. */
-    static Map<String, Double> steady(Target target) throws IOException {
-        target.cluster().createTopic("bench-steady", 6);
-        return warm(
-                target,
-                "bench-steady",
-                5,
-                target.count(STEADY_RECORDS_PER_SECOND, SMOKE_RECORDS_PER_SECOND),
-                target.seconds(P99_SECONDS, 2),
-                target.seconds(MAX_STEADY_WARM_UP_SECONDS, 1));
     }
 
     private static Map<String, Double> warm(Target target, String topic, int partitions, int lingerMs)

@@ -17,9 +17,9 @@ public final class LatencyCurve {
     public static final String HIGHEST_RATE = "highest_rate";
 
     static final List<Metric> METRICS = List.of(
-            Metric.more(HIGHEST_RATE, "records/s"),
-            Metric.less("warm_up_s", "s"),
-            Metric.less("compiling_pct", "% of a core"));
+            new Metric(HIGHEST_RATE, "records/s"),
+            new Metric("warm_up_s", "s"),
+            new Metric("compiling_pct", "% of a core"));
 
     private static final int DEFAULT_LINGER_MS = 5;
     private static final int STEP_SECONDS = 6;

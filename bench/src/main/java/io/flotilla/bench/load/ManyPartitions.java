@@ -14,30 +14,26 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ManyPartitions {
     static final List<Metric> RESTART_METRICS = List.of(
-            Metric.less("led_s", "s").withTarget(10.5),
-            Metric.less("serving_s", "s").withTargetVsOther(0.5),
-            Metric.less("restart_s", "s").withTarget(13),
-            Metric.less("restart_serving_s", "s").withTargetVsOther(0.5),
-            Metric.less("stop_s", "s of restart_s"),
-            Metric.less("killed_at_stop", "brokers"),
-            Metric.less("open_files", "per broker"),
-            Metric.less("heap_kb_per_replica", "KiB"));
+            new Metric("serving_s", "s"),
+            new Metric("restart_serving_s", "s"),
+            new Metric("killed_at_stop", "brokers"),
+            new Metric("heap_kb_per_replica", "KiB"));
 
     static final List<Metric> IN_USE_METRICS = List.of(
-            Metric.less("led_s", "s"),
-            Metric.less("cpu_pct_per_broker", "% of a core").withTarget(2),
+            new Metric("led_s", "s"),
+            new Metric("cpu_pct_per_broker", "% of a core"),
             Metric.COMPILING,
-            Metric.less("in_use_failover_s", "s").withTarget(2),
-            Metric.less("lost", Metric.RECORDS),
-            Metric.less("open_files", "per broker"),
-            Metric.less("heap_kb_per_replica", "KiB"));
+            new Metric("in_use_failover_s", "s"),
+            new Metric("lost", Metric.RECORDS),
+            new Metric("open_files", "per broker"),
+            new Metric("heap_kb_per_replica", "KiB"));
 
     static final List<Metric> FAILOVER_METRICS = List.of(
-            Metric.less("led_s", "s"),
-            Metric.less("cpu_pct_per_broker", "% of a core").withTarget(3),
-            Metric.less("failover_s", "s").withTarget(3),
-            Metric.less("open_files", "per broker"),
-            Metric.less("heap_kb_per_replica", "KiB"));
+            new Metric("led_s", "s"),
+            new Metric("cpu_pct_per_broker", "% of a core"),
+            new Metric("failover_s", "s"),
+            new Metric("open_files", "per broker"),
+            new Metric("heap_kb_per_replica", "KiB"));
 
     private static final int PARTITIONS_PER_TOPIC = 1_000;
     private static final int IDLE_SECONDS = 60;
@@ -99,7 +95,7 @@ final class ManyPartitions {
     static Map<String, Double> failoverInUse(Target target, int partitions) throws IOException {
         Step step = idle(target, partitions).step;
         step.progress("killing a broker under load");
-        Map<String, Double> failover = Failover.measure(target.unprofiled());
+        Map<String, Double> failover = new Failover().measure(target.unprofiled());
         step.save(failover);
         step.save("in_use_failover_s", Objects.requireNonNull(failover.get("gap_ms_max")) / 1_000);
         return step.figures();

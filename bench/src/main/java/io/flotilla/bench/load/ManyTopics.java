@@ -10,15 +10,14 @@ import org.jspecify.annotations.NullMarked;
 /** How long topics take that are created one request at a time, and whether that grows with their number. */
 @NullMarked
 final class ManyTopics {
-    static final List<Metric> METRICS =
-            List.of(Metric.less("create_s", "s"), Metric.less("serving_s", "s", 0.2, Double.NaN));
+    static final List<Metric> METRICS = List.of(new Metric("create_s", "s"), new Metric("serving_s", "s"));
 
     static final List<Metric> SERIES_METRICS = List.of(
-            Metric.more("topics", "created"),
-            Metric.less("serving_s", "s"),
-            Metric.less("start_ms_per_topic", "ms"),
-            Metric.less("end_ms_per_topic", "ms"),
-            Metric.less("growth", "end to start").withTarget(1.5));
+            new Metric("topics", "created"),
+            new Metric("serving_s", "s"),
+            new Metric("start_ms_per_topic", "ms"),
+            new Metric("end_ms_per_topic", "ms"),
+            new Metric("growth", "end to start"));
 
     private static final int BATCH = 1_000;
 

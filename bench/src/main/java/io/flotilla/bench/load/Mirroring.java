@@ -141,7 +141,7 @@ public final class Mirroring {
                 }
             }
             double bytes = (double) (now.records() - warm.records()) * RECORD_BYTES;
-            figures.put("mb_s", bytes / (1 << 20) / ((now.nanos() - warm.nanos()) / 1e9));
+            figures.put("mb_s", bytes / 1e6 / ((now.nanos() - warm.nanos()) / 1e9));
             figures.put("cpu_s_per_gb", (now.cpuSeconds() - warm.cpuSeconds()) / (bytes / 1e9));
         }
         int seconds = (int) source.scaled(60, 3);

@@ -19,11 +19,11 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * A program: consumers that read what a topic held when they began, from its start, again and again. Prints a line
- * once all of them have read something, and ends when its standard input does, with a line that says how many MB (2^20 bytes) of
+ * once all of them have read something, and ends when its standard input does, with a line that says how many MB of
  * values they read in a second in between.
  */
 public final class ReadersLoad {
-    private static final double BYTES_PER_MB = 1 << 20;
+    private static final double BYTES_PER_MB = 1e6;
     private static final int START_SECONDS = 60;
 
     private final String bootstrap;

@@ -41,7 +41,7 @@ public final class Step {
         figures.put(figure, value);
     }
 
-    synchronized void save(Map<String, Double> more) {
+    public synchronized void save(Map<String, Double> more) {
         figures.putAll(more);
     }
 

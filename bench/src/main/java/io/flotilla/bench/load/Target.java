@@ -7,6 +7,7 @@ import io.flotilla.bench.cluster.Programs;
 import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.bench.load.clients.PerfTools;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -74,6 +75,20 @@ public record Target(
             cluster.deleteTopic(topic);
             Idle.sleep(count(DELETION_SECONDS, 0));
         }
+    }
+
+    /** The same for all topics of workloads. */
+    public void discardAll() {
+        List<String> topics = cluster.topics();
+        topics.forEach(cluster::deleteTopic);
+        Idle.sleep(topics.isEmpty() ? 0 : count(DELETION_SECONDS, 0));
+    }
+
+    /** Returns once the preferred replicas lead and serve. */
+    void createBalancedTopic(String topic, int partitions) {
+        cluster.requestTopic(topic, partitions);
+        cluster.leaders().awaitPreferred(topic);
+        cluster.leaders().awaitServing(topic, partitions);
     }
 
     /** So many records at scale 1; at least some. */

@@ -12,14 +12,12 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Throttled {
     static final List<Metric> METRICS = List.of(
-            Metric.less("of_quota_pct", "%"),
-            Metric.less("other_p99_alone_ms", "ms"),
-            Metric.less("other_p99_ms", "ms"));
+            new Metric("of_quota_pct", "%"), new Metric("other_p99_alone_ms", "ms"), new Metric("other_p99_ms", "ms"));
 
     private static final String TOPIC = "bench-quota";
     private static final String CLIENT_ID = "greedy";
     private static final int RECORD_BYTES = 1024;
-    private static final int QUOTA_BYTES_PER_SECOND = 5 << 20;
+    private static final int QUOTA_BYTES_PER_SECOND = 5_000_000;
     private static final int SECONDS = 30;
     private static final int OTHER_RECORDS_PER_SECOND = 500;
 
@@ -40,7 +38,7 @@ final class Throttled {
                 .mbPerSecond();
         return Map.of(
                 "of_quota_pct",
-                100 * mbPerSecond * (1 << 20) / QUOTA_BYTES_PER_SECOND,
+                100 * mbPerSecond * 1e6 / QUOTA_BYTES_PER_SECOND,
                 "other_p99_alone_ms",
                 alone,
                 "other_p99_ms",

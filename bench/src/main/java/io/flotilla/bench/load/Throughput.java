@@ -16,39 +16,38 @@ final class Throughput {
 
     /** The raw figures also have {@code p99_ms}, which covers too short a time for a table. */
     static final List<Metric> METRICS = List.of(
-            Metric.more("mb_s", "MB/s"),
-            Metric.more("first_run_mb_s", "MB/s"),
-            Metric.less("cpu_s_per_gb", "s/GB").withTargetVsFloor(1.5),
-            Metric.less("client_cpu_s_per_gb", "s/GB"),
-            Metric.less("disk_bytes_per_byte", "per replica"),
-            Metric.less("wakeups_per_mb", "all brokers"),
+            new Metric("mb_s", "MB/s"),
+            new Metric("first_run_mb_s", "MB/s"),
+            new Metric("cpu_s_per_gb", "s/GB"),
+            new Metric("client_cpu_s_per_gb", "s/GB"),
+            new Metric("disk_bytes_per_byte", "per replica"),
+            new Metric("wakeups_per_mb", "all brokers"),
             Metric.COMPILING);
 
     /** The raw figures have all of {@link #METRICS}. */
-    static final List<Metric> BRIEF_METRICS = List.of(Metric.more("mb_s", "MB/s"), Metric.less("cpu_s_per_gb", "s/GB"));
+    static final List<Metric> BRIEF_METRICS = List.of(new Metric("mb_s", "MB/s"), new Metric("cpu_s_per_gb", "s/GB"));
 
     /** Bytes count before compression. */
     static final List<Metric> COMPRESSED_METRICS = List.of(
-            Metric.more("mb_s", "MB/s"),
-            Metric.less("cpu_s_per_gb", "s/GB", 0.5, Double.NaN),
-            Metric.less("disk_bytes_per_byte", "per replica"));
+            new Metric("mb_s", "MB/s"),
+            new Metric("cpu_s_per_gb", "s/GB"),
+            new Metric("disk_bytes_per_byte", "per replica"));
 
     static final List<Metric> TLS_METRICS = List.of(
-            Metric.more("mb_s", "MB/s"),
-            Metric.less("cpu_s_per_gb", "s/GB"),
-            Metric.more("consume_mb_s", "MB/s"),
-            Metric.less("consume_cpu_s_per_gb", "s/GB"));
+            new Metric("mb_s", "MB/s"),
+            new Metric("cpu_s_per_gb", "s/GB"),
+            new Metric("consume_mb_s", "MB/s"),
+            new Metric("consume_cpu_s_per_gb", "s/GB"));
 
-    private static final String FRESH_TOPIC = "bench-fresh";
     private static final int PARTITIONS = 6;
     private static final int RECORD_BYTES = 1024;
     private static final long RECORDS = 1_200_000;
     private static final long LEAST_RECORDS = 10_000;
     private static final int PRODUCE_ATTEMPTS = 4;
-    private static final int WARM_UP_READS = 10;
+    private static final int WARM_UP_READS = 6;
     private static final int CONTROL_MB = 64;
     private static final double BYTES_PER_GB = 1e9;
-    private static final double BYTES_PER_MB = 1 << 20;
+    private static final double BYTES_PER_MB = 1e6;
 
     private Throughput() {}
 
@@ -70,10 +69,12 @@ final class Throughput {
                 .produceCompressed(topic, records, asFastAsItGoes(Payloads.BYTES), codec));
     }
 
-    /** Produces half as many records in each run as {@link #consume} then reads. */
+    /** Produces half as many records in each run as {@link Consuming} then reads. */
     static Map<String, Double> produceAndConsume(Target target) throws IOException {
         Map<String, Double> figures = produce(target, TOPIC_1K, RECORD_BYTES, RECORDS / 2);
-        consume(target.unprofiled()).forEach((key, value) -> figures.put("consume_" + key, value));
+        Consuming consuming = new Consuming();
+        consuming.warmUp(target);
+        consuming.measure(target.unprofiled()).forEach((key, value) -> figures.put("consume_" + key, value));
         return figures;
     }
 
@@ -115,23 +116,37 @@ final class Throughput {
     }
 
     /** Warms up on produce_1k's topic, then reads fresh records once, and a control file that is as old as the first of them. */
-    static Map<String, Double> consume(Target target) throws IOException {
-        long records = target.scaled(RECORDS, LEAST_RECORDS);
-        if (!target.cluster().hasTopic(TOPIC_1K)) {
-            target.cluster().createTopic(TOPIC_1K, PARTITIONS);
-            target.tools().produce(TOPIC_1K, records / 2, asFastAsItGoes(RECORD_BYTES));
+    static final class Consuming implements Measurement {
+        private int topics;
+
+        @Override
+        public void warmUp(Target target) throws IOException {
+            long records = target.scaled(RECORDS, LEAST_RECORDS) / 2;
+            if (!target.cluster().hasTopic(TOPIC_1K)) {
+                target.cluster().createTopic(TOPIC_1K, PARTITIONS);
+                target.tools().produce(TOPIC_1K, records, asFastAsItGoes(RECORD_BYTES));
+            }
+            target.settled(WARM_UP_READS, () -> read(target, TOPIC_1K, records));
         }
-        target.step().progress("warming up");
-        target.settled(WARM_UP_READS, () -> read(target, TOPIC_1K, records / 2));
-        target.step().progress("producing fresh records, then reading them");
-        target.cluster().createTopic(FRESH_TOPIC, PARTITIONS);
-        try (ControlFile control = ControlFile.write(target.programs().directory(), target.count(CONTROL_MB, 1))) {
-            target.tools().produce(FRESH_TOPIC, records, asFastAsItGoes(RECORD_BYTES));
-            double evicted = control.readFromDiskPct();
-            target.onMeasured().begin();
-            Map<String, Double> figures = target.settled(1, () -> read(target, FRESH_TOPIC, records));
-            figures.put("control_from_disk_pct", evicted);
-            return figures;
+
+        @Override
+        public Map<String, Double> measure(Target target) throws IOException {
+            long records = target.scaled(RECORDS, LEAST_RECORDS);
+            String topic = "bench-fresh-" + topics++;
+            target.cluster().createTopic(topic, PARTITIONS);
+            try (ControlFile control = ControlFile.write(target.programs().directory(), target.count(CONTROL_MB, 1))) {
+                target.tools().produce(topic, records, asFastAsItGoes(RECORD_BYTES));
+                double evicted = control.readFromDiskPct();
+                target.onMeasured().begin();
+                Map<String, Double> figures = target.settled(1, () -> read(target, topic, records));
+                figures.put("control_from_disk_pct", evicted);
+                return figures;
+            }
+        }
+
+        @Override
+        public void cleanUp(Target target) {
+            target.cluster().topics().forEach(target.cluster()::deleteTopic);
         }
     }
 

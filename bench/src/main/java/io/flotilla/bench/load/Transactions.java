@@ -11,9 +11,7 @@ final class Transactions {
     static final int PARTITIONS = 4;
 
     static final List<Metric> METRICS = List.of(
-            Metric.more("commits_s", "1/s", 2.0, Double.NaN),
-            Metric.less("commit_p50_ms", "ms"),
-            Metric.less("commit_p99_ms", "ms", 0.5, Double.NaN));
+            new Metric("commits_s", "1/s"), new Metric("commit_p50_ms", "ms"), new Metric("commit_p99_ms", "ms"));
 
     private static final int SECONDS = 20;
     private static final int TIMEOUT_SECONDS = 300;

@@ -1,14 +1,14 @@
 package io.flotilla.bench.load;
 
+import io.flotilla.bench.cluster.Programs;
 import io.flotilla.bench.cluster.SystemUnderTest;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -19,12 +19,8 @@ public enum Workload {
     STEADY_6K(
             "steady_6k",
             "6,000 records/s of 1 KB, default settings, 6 partitions",
-            List.of(
-                    Metric.less("p50_ms", "ms"),
-                    Metric.less("p99_ms", "ms", 0.25, Double.NaN),
-                    Metric.less("cpu_s_per_gb", "s/GB", 0.35, Double.NaN),
-                    Metric.COMPILING),
-            Latency::steady),
+            SteadyRate.METRICS,
+            SteadyRate::new),
     LATENCY_FRACTIONS(
             "latency_fractions",
             "the same at a quarter, half and all of the highest rate that Kafka sustains from that producer",
@@ -54,22 +50,16 @@ public enum Workload {
             "latency_1k",
             "4,000 records/s of 1 KB, linger.ms=0, 6 partitions; from when a record is due to its acknowledgement",
             List.of(
-                    Metric.less("p50_ms", "ms"),
-                    Metric.less("p99_ms", "ms"),
-                    Metric.less("p99.9_ms", "ms"),
-                    Metric.less("settled_max_ms", "ms")),
+                    new Metric("p50_ms", "ms"),
+                    new Metric("p99_ms", "ms"),
+                    new Metric("p99.9_ms", "ms"),
+                    new Metric("settled_max_ms", "ms")),
             Latency::produce),
     CONSUME_1K(
             "consume_1k",
             "one consumer reads fresh records of 1 KB",
-            List.of(
-                    Metric.more("mb_s", "MB/s", 1.1, Double.NaN),
-                    Metric.more("fetch_mb_s", "MB/s"),
-                    Metric.less("cpu_s_per_gb", "s/GB", 0.7, Double.NaN),
-                    Metric.less("from_disk_pct", "% of the bytes"),
-                    Metric.less("control_from_disk_pct", "% of a plain file"),
-                    Metric.COMPILING),
-            Throughput::consume),
+            List.of(new Metric("mb_s", "MB/s"), new Metric("cpu_s_per_gb", "s/GB")),
+            Throughput.Consuming::new),
     LATENCY_CURVE(
             "latency_curve",
             "rising fixed rates of 1 KB records until saturation, default settings, 6 partitions",
@@ -79,39 +69,39 @@ public enum Workload {
             "end_to_end",
             "one record of 1 KB at a time, from send until a consumer has it",
             List.of(
-                    Metric.less("avg_ms", "ms"),
-                    Metric.less("p50_ms", "ms", 1.2, 0.8),
-                    Metric.less("p99_ms", "ms", 0.7, 0.5),
-                    Metric.less("p99.9_ms", "ms")),
+                    new Metric("avg_ms", "ms"),
+                    new Metric("p50_ms", "ms"),
+                    new Metric("p99_ms", "ms"),
+                    new Metric("p99.9_ms", "ms")),
             Latency::endToEnd),
     SPREAD_300(
             "spread_300",
             "4,000 records/s of 1 KB over 300 partitions, linger.ms=5",
             List.of(
-                    Metric.less("p50_ms", "ms"),
-                    Metric.less("p99_ms", "ms"),
-                    Metric.less("cpu_s_per_gb", "s/GB").withTargetVsFloor(1.8),
+                    new Metric("p50_ms", "ms"),
+                    new Metric("p99_ms", "ms"),
+                    new Metric("cpu_s_per_gb", "s/GB"),
                     Metric.COMPILING),
             Latency::spread),
     HIGHEST_RATE(
             "highest_rate",
             "kcat sends records of 1 KB as fast as it goes, without idempotence, after 2 GB of warm-up",
             HighestRate.METRICS,
-            HighestRate::measure),
+            HighestRate::new),
     SERVICES_50(
             "services_50",
             "50 producers send 2,000 records/s of 1 KB to 50 consumers in 5 groups; from when a record is due until a consumer has it",
-            List.of(Metric.less("p50_ms", "ms"), Metric.less("p99_ms", "ms"), Metric.less("cpu_s_per_gb", "s/GB")),
+            List.of(new Metric("p50_ms", "ms"), new Metric("p99_ms", "ms"), new Metric("cpu_s_per_gb", "s/GB")),
             Latency::services),
     LAGGING_READERS(
             "lagging_readers",
             "records of 1 KB at half of the rate that goes, alone and while 20 consumers read from the start, 40 MB/s in all",
             List.of(
-                    Metric.more("rate_mb_s", "MB/s"),
-                    Metric.less("p99_alone_ms", "ms"),
-                    Metric.less("p99_ms", "ms"),
-                    Metric.less("p99_ratio", "with to without"),
-                    Metric.more("read_mb_s", "MB/s")),
+                    new Metric("rate_mb_s", "MB/s"),
+                    new Metric("p99_alone_ms", "ms"),
+                    new Metric("p99_ms", "ms"),
+                    new Metric("p99_ratio", "with to without"),
+                    new Metric("read_mb_s", "MB/s")),
             LaggingReaders::measure),
     TRANSACTIONS_1(
             "transactions_1",
@@ -142,11 +132,11 @@ public enum Workload {
             "idle_1000",
             "1,000 partitions created and left alone",
             List.of(
-                    Metric.less("create_s", "s", 1.0, Double.NaN),
-                    Metric.less("led_s", "s", 2, Double.NaN),
-                    Metric.less("serving_s", "s"),
-                    Metric.less("cpu_pct_per_broker", "% of a core", 0.4, Double.NaN),
-                    Metric.less("rss_mb_per_broker", "MiB", 0.6, Double.NaN)),
+                    new Metric("create_s", "s"),
+                    new Metric("led_s", "s"),
+                    new Metric("serving_s", "s"),
+                    new Metric("cpu_pct_per_broker", "% of a core"),
+                    new Metric("rss_mb_per_broker", "MiB")),
             Idle::measure),
     REBALANCE_200(
             "rebalance_200",
@@ -157,13 +147,23 @@ public enum Workload {
             "failover",
             "kill -9 of a broker under 1,000 records/s over 50 partitions, idempotent producer; then everything is read back",
             List.of(
-                    Metric.less("gap_ms_max", "ms", 0.1, Double.NaN),
-                    Metric.less("gap_ms_median", "ms"),
-                    Metric.more("acked", Metric.RECORDS),
-                    Metric.less("failed", Metric.RECORDS),
-                    Metric.less("lost", Metric.RECORDS),
-                    Metric.less("duplicated", Metric.RECORDS)),
-            Failover::measure),
+                    new Metric("gap_ms_max", "ms"),
+                    new Metric("failed", Metric.RECORDS),
+                    new Metric("lost", Metric.RECORDS),
+                    new Metric("duplicated", Metric.RECORDS)),
+            Failover::new),
+    VOLUME_16K(
+            "volume_16k",
+            "batches of 16 KB to 30 partitions on volumes of 10 MB/s",
+            BandwidthShare.METRICS,
+            BandwidthShare.VOLUME),
+    LONG_LINE(
+            "long_line", "one partition over lines of 25 MB/s and 400 ms", BandwidthShare.METRICS, BandwidthShare.LINE),
+    ROUND_TRIPS(
+            "round_trips",
+            "produces and transactions with 100 ms between brokers",
+            RoundTrips.METRICS,
+            RoundTrips::new),
     TLS_1K(
             "tls_1k",
             "half of produce_1k, then consume_1k, with SASL_SSL, also between brokers, and ACLs",
@@ -202,6 +202,10 @@ public enum Workload {
 
     /** The cluster that a workload runs on. */
     public enum Cluster {
+        /** One for all such workloads and all rounds, which waits while other systems take their turns. */
+        WARM,
+        /** The same on modelled volumes and lines, in plaintext. */
+        MODELLED,
         /** One for all such workloads of a round, which warm it up for each other. */
         SHARED,
         /** Its own, with TLS, passwords and ACLs. */
@@ -209,21 +213,25 @@ public enum Workload {
         /** Its own, which gets no records. */
         EMPTY,
         /** The same with 2 GB of heap. */
-        LARGE
+        LARGE;
+
+        public boolean outlivesRounds() {
+            return this == WARM || this == MODELLED;
+        }
     }
 
     private static final Set<Workload> PRODUCING = EnumSet.of(PRODUCE_1K, PRODUCE_100B, LATENCY_1K, SPREAD_300);
 
-    private interface Measurement {
-        Map<String, Double> measure(Target target) throws IOException;
-    }
-
     private final String option;
     private final String description;
     private final List<Metric> metrics;
-    private final Measurement measurement;
+    private final Supplier<Measurement> measurement;
 
-    Workload(String option, String description, List<Metric> metrics, Measurement measurement) {
+    Workload(String option, String description, List<Metric> metrics, Measurement stateless) {
+        this(option, description, metrics, () -> stateless);
+    }
+
+    Workload(String option, String description, List<Metric> metrics, Supplier<Measurement> measurement) {
         this.option = option;
         this.description = description;
         this.metrics = metrics;
@@ -246,6 +254,8 @@ public enum Workload {
 
     public Cluster cluster() {
         return switch (this) {
+            case STEADY_6K, CONSUME_1K, HIGHEST_RATE, FAILOVER -> Cluster.WARM;
+            case VOLUME_16K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
             case TLS_1K -> Cluster.SECURED;
             case PARTITIONS_10K, TOPICS_3K, TOPICS_SERIES, TOPICS_30K, PARTITIONS_50K -> Cluster.EMPTY;
             case PARTITIONS_100K -> Cluster.LARGE;
@@ -258,15 +268,26 @@ public enum Workload {
         if (this == EVENT_LOOPS) {
             return system == SystemUnderTest.FLOTILLA;
         }
+        if (cluster() == Cluster.MODELLED) {
+            return system.isFlotilla();
+        }
         return !system.isStandIn() || PRODUCING.contains(this);
+    }
+
+    /** Says why this machine cannot run it, if a program is missing. */
+    public Optional<String> missingProgram() {
+        String needed = this == HIGHEST_RATE ? "kcat" : cluster() == Cluster.MODELLED ? "gcc" : null;
+        return Optional.ofNullable(needed)
+                .filter(program -> !Programs.isInstalled(program))
+                .map(program -> "%s needs %s on the PATH; install it, such as with apt install %2$s"
+                        .formatted(option, program));
     }
 
     /** How many GB brokers may keep of it together; most do not keep one. A fast machine sends more in the same time. */
     public double mostGb(double scale) {
         return switch (this) {
-            case STEADY_6K -> 5 * Math.min(1, 2 * scale);
+            case STEADY_6K, HIGHEST_RATE, LONG_LINE -> 12 * Math.min(1, 2 * scale);
             case LATENCY_FRACTIONS -> 30 * Math.min(1, 2 * scale);
-            case HIGHEST_RATE -> 24 * Math.min(1, 2 * scale);
             case PRODUCE_1K -> 18 * scale;
             case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K -> 6 * scale;
             case SHARE_8 -> 3 * scale;
@@ -279,7 +300,7 @@ public enum Workload {
 
     /** Whether it deletes its records at its end. */
     public boolean discardsRecords() {
-        return this == LATENCY_FRACTIONS || this == HIGHEST_RATE || this == SPREAD_300;
+        return cluster().outlivesRounds() || this == LATENCY_FRACTIONS || this == SPREAD_300;
     }
 
     /** Whether it leaves its cluster's last broker dead. */
@@ -299,9 +320,9 @@ public enum Workload {
         return Duration.ofMinutes(Math.round(minutes * Math.max(1, 2 * scale)));
     }
 
-    /** Runs it to its end and returns the figures by their metrics' keys. Failover leaves the cluster with one broker less. */
-    public Map<String, Double> measure(Target target) throws IOException {
-        return measurement.measure(target);
+    /** Returns a measurement for one cluster, which the caller closes. */
+    public Measurement newMeasurement() {
+        return measurement.get();
     }
 
     public static Optional<Workload> named(String option) {

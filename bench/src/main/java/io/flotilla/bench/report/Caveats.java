@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** Marks CPU and latency figures that are not known to come from settled JVMs, and each p99 of less than a minute. */
+/** Marks CPU and latency figures that are not known to come from settled JVMs, and each p99 of less than a minute in all. */
 @NullMarked
 final class Caveats {
     private static final Pattern CPU_OR_LATENCY = Pattern.compile("cpu_|p50|p99|avg_ms");
@@ -35,7 +35,8 @@ final class Caveats {
         if (Spread.of(compiling).max() > Jvms.SETTLED_PCT) {
             marks.add("unsettled");
         }
-        if (key.contains("p99") && Spread.of(seconds).min() < LEAST_P99_SECONDS) {
+        if (key.contains("p99")
+                && seconds.stream().mapToDouble(Double::doubleValue).sum() < LEAST_P99_SECONDS) {
             marks.add("under a minute");
         }
         return marks.isEmpty() ? "" : " " + marks;

@@ -3,6 +3,7 @@ package io.flotilla.bench.report;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.load.clients.PerfTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -22,8 +23,11 @@ import java.util.OptionalDouble;
  * @param runs in the order in which they were made
  */
 public record Comparison(Machine machine, String command, Map<String, String> settings, List<Run> runs) {
+    /** A setting. Files up to release 0.3.0 lack it, and their MB have 2^20 bytes. */
+    public static final String BYTES_PER_MB = "bytes_per_mb";
+
     /**
-     * One system's figures of one round, on a cluster that was started for it.
+     * One system's figures of one round.
      *
      * @param figures by workload and metric; a workload that failed has those that it got to, or is missing
      * @param failures what failed and why, by workload
@@ -37,7 +41,18 @@ public record Comparison(Machine machine, String command, Map<String, String> se
         if (read == null || read.machine() == null || read.settings() == null || read.runs() == null) {
             throw new IOException("it lacks machine, settings or runs");
         }
+        if (read.settings().putIfAbsent(BYTES_PER_MB, "1000000") == null) {
+            read.runs()
+                    .forEach(run -> run.figures().values().forEach(figures -> figures.replaceAll(Comparison::fromMib)));
+        }
         return read;
+    }
+
+    private static double fromMib(String key, double figure) {
+        if (key.endsWith("mb_s")) {
+            return figure * PerfTools.MB_PER_MIB;
+        }
+        return key.endsWith("per_mb") ? figure / PerfTools.MB_PER_MIB : figure;
     }
 
     /** Replaces a file in one step, so that an interrupted run leaves a whole one. */

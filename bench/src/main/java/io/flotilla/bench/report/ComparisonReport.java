@@ -1,6 +1,8 @@
 package io.flotilla.bench.report;
 
 import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.load.Control;
+import io.flotilla.bench.load.Metric;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.report.Comparison.Run;
 import java.io.IOException;
@@ -11,6 +13,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,6 +41,7 @@ public final class ComparisonReport {
 
     public void print(PrintWriter out) {
         tables().forEach(table -> out.println(table.text()));
+        control().ifPresent(table -> out.println(table.text()));
         comparison.failures().forEach((what, why) -> out.println("FAILED  " + what + ": " + why));
         out.flush();
     }
@@ -56,10 +61,7 @@ public final class ComparisonReport {
             DocPage.replace(page, "sizing", SizingModel.markdown(comparison));
             Path readme =
                     page.toAbsolutePath().resolveSibling("../../README.md").normalize();
-            String chart = latency.isEmpty()
-                    ? ""
-                    : "![Produce latency by load](docs/internals/benchmarks/%s.svg)\n\n".formatted(part);
-            DocPage.replace(readme, "performance", chart + Headlines.markdown(comparison));
+            DocPage.replace(readme, "performance", Headlines.markdown(comparison));
         }
     }
 
@@ -79,6 +81,27 @@ public final class ComparisonReport {
         }
         groups.forEach((columns, workloads) -> tables.add(ComparisonTable.of(comparison, columns, workloads)));
         return tables;
+    }
+
+    /** What the control saw in each round; empty for figures that were saved without it. */
+    private Optional<Rows> control() {
+        List<List<String>> rows = new ArrayList<>();
+        for (Workload workload : Workload.values()) {
+            for (SystemUnderTest system : systems) {
+                List<String> row = new ArrayList<>(List.of(workload.option(), system.option()));
+                for (Metric metric : Control.METRICS) {
+                    row.add(comparison.figures(system.option(), workload.option(), metric.key()).stream()
+                            .map(figure -> Long.toString(Math.round(figure)))
+                            .collect(Collectors.joining(", ")));
+                }
+                if (!row.contains("")) {
+                    rows.add(row);
+                }
+            }
+        }
+        List<String> headings = new ArrayList<>(List.of("control during", "system"));
+        Control.METRICS.forEach(metric -> headings.add(metric.unit()));
+        return rows.isEmpty() ? Optional.empty() : Optional.of(new Rows(headings, rows));
     }
 
     private boolean ran(SystemUnderTest system, Workload workload) {
@@ -107,7 +130,7 @@ public final class ComparisonReport {
                         setting("minutes"),
                         setting("rounds").equals("1")
                                 ? ""
-                                : " A figure with a range is the median of several rounds; ratios are of medians."));
+                                : " Figures are medians of the rounds, with their range; ratios are of medians."));
         for (SystemUnderTest system : systems) {
             String build = system.isKafka()
                     ? setting("kafka")
@@ -119,6 +142,11 @@ public final class ComparisonReport {
             page.append("\n![Latency against offered load](benchmarks/%s.svg)\n".formatted(part));
         }
         tables().forEach(table -> page.append('\n').append(table.markdown()));
+        control().ifPresent(table -> page.append("\nThe machine's own stalls, round by round:\n\n")
+                .append(table.markdown()));
+        if (!setting("resumed").isEmpty()) {
+            page.append("\nThe run was resumed for %s.\n".formatted(setting("resumed")));
+        }
         page.append(DocPage.failures(comparison.failures()));
         page.append("\nThe raw figures are in [%1$s.json](benchmarks/%1$s.json).\n".formatted(part));
         return page.toString();

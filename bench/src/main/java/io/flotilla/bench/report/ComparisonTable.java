@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * The table of a comparison: for each metric the median and range of each system, then the ratio of the medians of each Flotilla
- * system to each of its rivals, with the target beside it where there is one.
+ * system to each of its rivals.
  */
 public final class ComparisonTable {
     private final Comparison comparison;
@@ -55,55 +55,26 @@ public final class ComparisonTable {
         for (SystemUnderTest system : systems) {
             List<Double> figures = comparison.figures(system.option(), workload, metric.key());
             String caveat = Caveats.of(comparison, system, workload, metric.key());
-            row.add(figures.isEmpty() ? "-" : figure(system, Spread.of(figures), metric) + caveat);
+            row.add(figures.isEmpty() ? "-" : Spread.of(figures).text() + caveat);
         }
         for (SystemUnderTest flotilla : flotillas) {
             for (SystemUnderTest rival : rivals) {
                 row.add(ratio(
                         comparison.figures(flotilla.option(), workload, metric.key()),
                         comparison.figures(rival.option(), workload, metric.key()),
-                        metric,
-                        target(flotilla, rival, metric)));
+                        metric));
             }
         }
         return row;
     }
 
-    private static String figure(SystemUnderTest system, Spread spread, Metric metric) {
-        double target = system == SystemUnderTest.FLOTILLA ? metric.target() : Double.NaN;
-        return spread.text() + verdict(spread.median(), metric, target, "");
-    }
-
-    /** Without sync before acknowledgement Flotilla competes with Kafka's default alone. */
-    private static double target(SystemUnderTest flotilla, SystemUnderTest rival, Metric metric) {
-        if (rival == SystemUnderTest.KAFKA) {
-            return metric.targetVsKafka();
-        }
-        if (flotilla != SystemUnderTest.FLOTILLA) {
-            return Double.NaN;
-        }
-        if (rival == SystemUnderTest.FLOTILLA_OTHER) {
-            return metric.targetVsOther();
-        }
-        return rival.isStandIn() ? metric.targetVsFloor() : metric.targetVsFsync();
-    }
-
-    /** "2.31x", with a target "2.31x (target 2x: met)"; "-" where a side is missing, the divisor is 0, or records were counted. */
-    static String ratio(List<Double> ours, List<Double> theirs, Metric metric, double target) {
+    /** "2.31x"; "-" where a side is missing, the divisor is 0, or records were counted. */
+    static String ratio(List<Double> ours, List<Double> theirs, Metric metric) {
         boolean counted = metric.unit().equals(Metric.RECORDS);
         if (counted || ours.isEmpty() || theirs.isEmpty() || Spread.of(theirs).median() == 0) {
             return "-";
         }
         double ratio = Spread.of(ours).median() / Spread.of(theirs).median();
-        return String.format(Locale.ROOT, "%.2fx", ratio) + verdict(ratio, metric, target, "x");
-    }
-
-    private static String verdict(double value, Metric metric, double target, String unit) {
-        if (Double.isNaN(target)) {
-            return "";
-        }
-        boolean met = metric.moreIsBetter() ? value >= target : value <= target;
-        return " (target " + (metric.moreIsBetter() ? ">= " : "<= ") + Numbers.text(target) + unit + ": "
-                + (met ? "met" : "missed") + ")";
+        return String.format(Locale.ROOT, "%.2fx", ratio);
     }
 }

@@ -10,18 +10,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** The latency curves of a comparison, as a picture and as a table. */
 @NullMarked
 public final class LatencyReport {
-    private static final List<Metric> QUANTILES =
-            List.of(Metric.less("p50_ms", "ms", 1, Double.NaN), Metric.less("p99_ms", "ms", 0.33, Double.NaN));
+    private static final List<Metric> QUANTILES = List.of(new Metric("p50_ms", "ms"), new Metric("p99_ms", "ms"));
 
     private final Comparison comparison;
     private final List<SystemUnderTest> systems;
@@ -84,12 +83,13 @@ public final class LatencyReport {
 
     private static SortedMap<Double, Double> fixedRates(Comparison comparison, SystemUnderTest system, String figure) {
         SortedMap<Double, Double> curve = new TreeMap<>();
-        BiConsumer<Workload, String> add = (workload, suffix) -> comparison
-                .median(system, workload, Latency.RATE + suffix)
-                .ifPresent(rate ->
-                        comparison.median(system, workload, figure + suffix).ifPresent(ms -> curve.put(rate, ms)));
-        add.accept(Workload.STEADY_6K, "");
-        FractionsLoad.SUFFIXES.forEach(suffix -> add.accept(Workload.LATENCY_FRACTIONS, suffix));
+        for (String suffix : FractionsLoad.SUFFIXES) {
+            OptionalDouble rate = comparison.median(system, Workload.LATENCY_FRACTIONS, Latency.RATE + suffix);
+            OptionalDouble ms = comparison.median(system, Workload.LATENCY_FRACTIONS, figure + suffix);
+            if (rate.isPresent() && ms.isPresent()) {
+                curve.put(rate.getAsDouble(), ms.getAsDouble());
+            }
+        }
         return curve;
     }
 

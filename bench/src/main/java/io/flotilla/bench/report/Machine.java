@@ -83,7 +83,7 @@ public record Machine(
 
     /** One line for readers. */
     public String text() {
-        return "%s, %.1f GB of RAM, %s on %s, %s; load average before the start %.1f; %s, commit %s"
+        return "%s, %.1f GiB of RAM, %s on %s, %s; load average before the start %.1f; %s, commit %s"
                 .formatted(cpu, memoryMb / 1024.0, disk, system, java, load1, date, commit);
     }
 }

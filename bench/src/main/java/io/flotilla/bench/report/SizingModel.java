@@ -9,7 +9,7 @@ import java.util.OptionalDouble;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Scales Flotilla's figures linearly to larger brokers and clusters. MB are 10^6 bytes here, as for disks and networks. */
+/** Scales Flotilla's figures linearly to larger brokers and clusters. */
 @NullMarked
 final class SizingModel {
     private static final double USED = 0.6;
@@ -33,63 +33,71 @@ final class SizingModel {
         return new SizingModel(comparison).markdown();
     }
 
+    /** What one kind of batch costs, and so the MB/s from producers that each of a broker's resources allows. */
+    private record Costs(double cpuSecondsPerGb, double diskBytesPerByte) {
+        static final double NETWORK = USED * NETWORK_MB_S / (REPLICAS - 1 + CONSUMER_GROUPS);
+
+        double disk() {
+            return USED * DISK_MB_S / (REPLICAS * diskBytesPerByte);
+        }
+
+        double cpu() {
+            return 1_000 * USED * CORES / cpuSecondsPerGb;
+        }
+
+        double limit() {
+            return Math.min(cpu(), Math.min(disk(), NETWORK));
+        }
+
+        List<String> row(String label) {
+            return List.of(label, rate(disk()), rate(NETWORK), rate(cpu()));
+        }
+    }
+
     private String markdown() {
-        double full = input(Workload.PRODUCE_1K, "cpu_s_per_gb");
-        double small = input(Workload.SPREAD_300, "cpu_s_per_gb");
         double read = input(Workload.CONSUME_1K, "cpu_s_per_gb");
-        double diskBytes = input(Workload.PRODUCE_1K, "disk_bytes_per_byte");
+        Costs small = costs(Workload.STEADY_6K, read);
+        Costs large = costs(Workload.HIGHEST_RATE, read);
+        double heapKib = input(Workload.PARTITIONS_10K, "heap_kb_per_replica");
         if (!missing.isEmpty()) {
             return "The last run lacks " + String.join(", ", missing) + ", so it gives no model.";
         }
-        double disk = USED * DISK_MB_S / (REPLICAS * diskBytes);
-        double network = USED * NETWORK_MB_S / (REPLICAS - 1 + CONSUMER_GROUPS);
-        double cpuFull = 1_000 * USED * CORES / (full + CONSUMER_GROUPS * read);
-        double cpuSmall = 1_000 * USED * CORES / (small + CONSUMER_GROUPS * read);
-        double limit = Math.min(disk, network);
-        List<List<String>> rows = Stream.of(3, 30, 100)
+        Rows broker = new Rows(
+                List.of("", "Disk", "Network", "CPU"),
+                List.of(small.row("Default batches"), large.row("Large batches")));
+        List<List<String>> clusters = Stream.of(3, 30, 100)
                 .map(brokers -> List.of(
                         brokers.toString(),
-                        rate(brokers * Math.min(limit, cpuFull)),
-                        rate(brokers * Math.min(limit, cpuSmall)),
+                        rate(brokers * small.limit()),
+                        rate(brokers * large.limit()),
                         Numbers.text(Math.min(MAX_PARTITIONS, brokers * REPLICAS_PER_BROKER / REPLICAS)),
                         Integer.toString((brokers - 1) * HEARTBEATS_PER_PEER_AND_SECOND)))
                 .toList();
         List<String> headings = List.of(
                 "Brokers",
-                "Full batches (" + bottleneck(disk, network, cpuFull) + "-bound)",
-                "Small batches (" + bottleneck(disk, network, cpuSmall) + "-bound)",
+                "Default batches",
+                "Large batches",
                 "Partitions, at 100,000 replicas each, up to `cluster.max.partitions`",
                 "Heartbeats/s per broker");
-        String text = """
-                CPU per GB is %s in full batches (`produce_1k`), %s in small ones (`spread_300`) and %s to read (`consume_1k`). \
-                A replica writes %s bytes per byte.
-
+        return """
                 Take two consumer groups, and brokers with 8 cores, 8 GB of heap, a 500 MB/s disk and 10 Gbit/s, each used to 60 %%. \
-                Per broker, the disk allows producers %s, the network %s, and the CPU %s in full batches or %s in small ones.
+                Each resource then allows producers this much per broker:
 
+                %s
+                The scarcest one limits the cluster:
+
+                %s
+                100,000 idle replicas take %s GB of heap.
                 """.formatted(
-                        cpu(full, Workload.PRODUCE_1K),
-                        cpu(small, Workload.SPREAD_300),
-                        cpu(read, Workload.CONSUME_1K),
-                        Numbers.text(diskBytes),
-                        rate(disk),
-                        rate(network),
-                        rate(cpuFull),
-                        rate(cpuSmall));
-        return text + new Rows(headings, rows).markdown() + partitions();
+                        broker.markdown(),
+                        new Rows(headings, clusters).markdown(),
+                        Numbers.text(heapKib * 1024 * REPLICAS_PER_BROKER / 1e9));
     }
 
-    private String partitions() {
-        double heapKb = input(Workload.PARTITIONS_100K, "heap_kb_per_replica");
-        double ledSeconds = input(Workload.PARTITIONS_100K, "led_s");
-        if (!missing.isEmpty()) {
-            return "\nThe last run lacks `partitions_100k`, so it does not support the column of partitions.\n";
-        }
-        return "\n100,000 idle replicas take %s GB of heap (%s KiB each), and took %s s to create.\n"
-                .formatted(
-                        Numbers.text(heapKb * 1024 * REPLICAS_PER_BROKER / 1e9),
-                        Numbers.text(heapKb),
-                        Numbers.text(ledSeconds));
+    private Costs costs(Workload workload, double readSecondsPerGb) {
+        return new Costs(
+                input(workload, "cpu_s_per_gb") + CONSUMER_GROUPS * readSecondsPerGb,
+                input(workload, "disk_bytes_per_byte"));
     }
 
     private double input(Workload workload, String key) {
@@ -98,18 +106,6 @@ final class SizingModel {
             missing.add("`" + key + "` of `" + workload.option() + "`");
         }
         return figure.orElse(Double.NaN);
-    }
-
-    private String cpu(double seconds, Workload workload) {
-        return Numbers.text(seconds) + " s"
-                + Caveats.of(comparison, SystemUnderTest.FLOTILLA, workload.option(), "cpu_s_per_gb");
-    }
-
-    private static String bottleneck(double disk, double network, double cpu) {
-        if (cpu <= Math.min(disk, network)) {
-            return "CPU";
-        }
-        return disk <= network ? "disk" : "network";
     }
 
     private static String rate(double mbPerSecond) {

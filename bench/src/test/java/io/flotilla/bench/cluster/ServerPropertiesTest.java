@@ -58,6 +58,18 @@ class ServerPropertiesTest {
     }
 
     @Test
+    void onlyPeersConnectThroughProxies() {
+        String direct = ServerProperties.of(SystemUnderTest.FLOTILLA, 2, PORTS, OTHER_PORTS, Path.of("data"));
+
+        assertThat(ServerProperties.behindProxies(direct, 2, List.of(11, 12, 13), List.of(21, 22, 23))
+                        .lines())
+                .contains(
+                        "listeners=PLAINTEXT://127.0.0.1:20002,PEER://127.0.0.1:12",
+                        "advertised.listeners=PLAINTEXT://127.0.0.1:20002,PEER://127.0.0.1:22",
+                        "controller.quorum.voters=1@127.0.0.1:21,2@127.0.0.1:22,3@127.0.0.1:23");
+    }
+
+    @Test
     void theKafkaThatIsFetchedIsTheOneThatTestsKnow() throws IOException {
         assertThat(Files.readString(Path.of("kafka/pom.xml")))
                 .contains("<kafka.version>" + AppInfoParser.getVersion() + "</kafka.version>");

@@ -60,18 +60,51 @@ class ComparisonReportTest {
     }
 
     @Test
-    void settledMinutesGetVerdictsAndReplaceTheReadmesTable() throws IOException {
-        write("comparison", steady("kafka", 10, 5, 60), steady("flotilla", 3, 1, 59.999));
+    void mediansWithTheirRangeReplaceTheReadmesTable() throws IOException {
+        write(
+                "comparison",
+                steady("kafka", 10, 5, 60),
+                steady("flotilla", 3, 1, 30),
+                steady("flotilla", 90, 1, 30),
+                steady("flotilla", 2, 1, 30));
 
         assertThat(page)
                 .content()
-                .contains("| steady_6k | p99_ms | ms | 3 | 10 | 0.30x (target <= 0.25x: missed) |")
-                .contains("| steady_6k | cpu_s_per_gb | s/GB | 30 | 100 | 0.30x (target <= 0.35x: met) |");
+                .contains("| steady_6k | p99_ms | ms | 3 (2 to 90) | 10 | 0.30x |", "## Known weaknesses");
         assertThat(readme)
                 .content()
-                .contains("| p99 latency at 6,000 records/s | 3 ms | 10 ms |", "Kafka 9.9.9", "## Limits")
-                .doesNotContain("Broker memory with 1,000 idle partitions");
-        assertThat(page.resolveSibling("benchmarks/comparison.svg")).content().contains("6000: 3");
+                .contains("| p99 latency at 6,000 records/s, ms | 3 (2 to 90) | 10 |", "Kafka 9.9.9", "## Limits")
+                .doesNotContain("Highest rate from kcat");
+    }
+
+    @Test
+    void theControlIsShownRoundByRound() throws IOException {
+        write("comparison", stalled(4), stalled(250));
+
+        assertThat(page).content().contains("| failover | kafka | 1, 1 | 4, 250 | 2, 2 | 3, 3 |");
+    }
+
+    private static Run stalled(double diskMs) {
+        return run(
+                "kafka",
+                "failover",
+                Map.of(
+                        "control_cpu_stall_ms",
+                        1.0,
+                        "control_disk_stall_ms",
+                        diskMs,
+                        "control_stolen_pct",
+                        2.0,
+                        "control_waiting_pct",
+                        3.0));
+    }
+
+    @Test
+    void ratesThatWereSavedInMibAreConvertedOnce() throws IOException {
+        write("comparison", run("kafka", "highest_rate", Map.of("mb_s", 1.0)));
+
+        Comparison again = Comparison.read(page.resolveSibling("benchmarks/comparison.json"));
+        assertThat(again.figures("kafka", "highest_rate", "mb_s")).containsExactly(1.048576);
     }
 
     @Test
@@ -79,28 +112,37 @@ class ComparisonReportTest {
         write("comparison", steady("kafka", 10, 5.1, 60), steady("flotilla", 3, 1, 30));
 
         assertThat(page).content().contains("| 3 [under a minute] | 10 [unsettled] |", "| 30 | 100 [unsettled] |");
-        assertThat(readme).content().contains("| 3 ms [under a minute] | 10 ms [unsettled] |");
+        assertThat(readme).content().contains("| 3 [under a minute] | 10 [unsettled] |");
     }
 
     @Test
     void eachFractionOfKafkasRateHasItsOwnRowAndCheck() throws IOException {
         Map<String, Double> figures = Map.of(
-                "highest_rate", 24_000.0,
-                "records_s@half", 12_000.0,
-                "p99_ms@half", 8.0,
-                "compiling_pct@half", 1.0,
-                "measured_s@half", 60.0,
-                "records_s@all", 24_000.0,
-                "p99_ms@all", 9.0,
-                "compiling_pct@all", 9.0,
-                "measured_s@all", 60.0);
+                "highest_rate",
+                24_000.0,
+                "records_s@half",
+                12_000.0,
+                "p50_ms@half",
+                2.0,
+                "p99_ms@half",
+                8.0,
+                "compiling_pct@half",
+                1.0,
+                "measured_s@half",
+                60.0,
+                "records_s@all",
+                24_000.0,
+                "p99_ms@all",
+                9.0,
+                "compiling_pct@all",
+                9.0,
+                "measured_s@all",
+                60.0);
         write("comparison", run("kafka", "latency_fractions", figures), run("flotilla", "latency_fractions", figures));
 
-        assertThat(readme)
-                .content()
-                .contains("half of Kafka's highest rate from a Java producer (12,000/s) | 8 ms | 8 ms |")
-                .contains("(24,000/s) | 9 ms [unsettled] | 9 ms [unsettled] |");
-        assertThat(page).content().contains("| p99_ms@half | ms | 8 | 8 | 1.00x (target <= 0.25x: missed) |");
+        assertThat(page.resolveSibling("benchmarks/comparison.svg")).content().contains("12,000: 2");
+        assertThat(page).content().contains("| p99_ms@all | ms | 9 [unsettled] | 9 [unsettled] |");
+        assertThat(page).content().contains("| p99_ms@half | ms | 8 | 8 | 1.00x |");
     }
 
     @Test
@@ -114,24 +156,24 @@ class ComparisonReportTest {
         assertThat(page)
                 .content()
                 .contains("was interrupted after 7 minutes", "Failed: kafka partitions_10k: no leaders")
-                .contains("| serving_s | s | 8 | - | 20 | - | 0.40x (target <= 0.50x: met) |")
-                .contains("lacks `cpu_s_per_gb` of `produce_1k`");
+                .contains("| serving_s | s | 8 | - | 20 | - | 0.40x |")
+                .contains("lacks `cpu_s_per_gb` of `consume_1k`");
     }
 
     @Test
     void theSizingModelFollowsFromTheRows() throws IOException {
         write(
                 "comparison",
-                run("flotilla", "produce_1k", Map.of("cpu_s_per_gb", 10.0, "disk_bytes_per_byte", 1.25)),
-                run("flotilla", "spread_300", Map.of("cpu_s_per_gb", 94.0)),
+                run("flotilla", "highest_rate", Map.of("cpu_s_per_gb", 10.0, "disk_bytes_per_byte", 1.25)),
+                run("flotilla", "steady_6k", Map.of("cpu_s_per_gb", 94.0, "disk_bytes_per_byte", 1.61)),
                 run("flotilla", "consume_1k", Map.of("cpu_s_per_gb", 1.0)),
-                run("flotilla", "partitions_100k", Map.of("heap_kb_per_replica", 10.0, "led_s", 200.0)));
+                run("flotilla", "partitions_10k", Map.of("heap_kb_per_replica", 10.0)));
 
         assertThat(page)
                 .content()
-                .contains("producers 80 MB/s, the network 188 MB/s, and the CPU 400 MB/s in full batches or 50 MB/s")
-                .contains("Full batches (disk-bound) | Small batches (CPU-bound)")
-                .contains("| 30 | 2.4 GB/s | 1.5 GB/s | 1,000,000 | 145 |", "take 1.02 GB of heap");
+                .contains("| Default batches | 62 MB/s | 188 MB/s | 50 MB/s |")
+                .contains("| Large batches | 80 MB/s | 188 MB/s | 400 MB/s |")
+                .contains("| 30 | 1.5 GB/s | 2.4 GB/s | 1,000,000 | 145 |", "take 1.02 GB of heap");
     }
 
     @Test

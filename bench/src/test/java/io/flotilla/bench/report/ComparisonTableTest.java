@@ -11,8 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ComparisonTableTest {
-    private static final Metric MORE = new Metric("mb_s", "MB/s", true, 2, 3);
-    private static final Metric LESS = new Metric("p99_ms", "ms", false, 0.5, 0.25);
+    private static final Metric P99 = new Metric("p99_ms", "ms");
 
     private static Run run(int round, SystemUnderTest system, double mb, double cpu) {
         Map<String, Double> figures = Map.of("mb_s", mb, "cpu_s_per_gb", cpu, "compiling_pct", 1.0, "measured_s", 20.0);
@@ -40,7 +39,7 @@ class ComparisonTableTest {
     }
 
     @Test
-    void anotherFlotillaIsARivalWithoutTargets() {
+    void anotherFlotillaIsARival() {
         List<Run> runs =
                 List.of(run(1, SystemUnderTest.FLOTILLA, 90, 10), run(1, SystemUnderTest.FLOTILLA_OTHER, 60, 20));
         List<SystemUnderTest> systems = List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.FLOTILLA_OTHER);
@@ -49,26 +48,6 @@ class ComparisonTableTest {
 
         assertThat(rows.headings()).endsWith("flotilla / flotilla-other");
         assertThat(rows.rows()).contains(List.of("produce_1k", "mb_s", "MB/s", "90", "60", "1.50x"));
-    }
-
-    @Test
-    void theFloorAndAbsoluteTargetsGetVerdicts() {
-        Map<String, Double> many = Map.of("led_s", 7.0, "restart_s", 14.0);
-        List<Run> runs = List.of(
-                run(1, SystemUnderTest.FLOTILLA, 90, 7),
-                run(1, SystemUnderTest.BARE_DURABLE, 90, 5),
-                new Run(1, "flotilla", Map.of("partitions_10k", many), Map.of()));
-
-        Rows rows = ComparisonTable.of(
-                new Comparison(null, "", Map.of(), runs),
-                List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.BARE_DURABLE),
-                List.of(Workload.PRODUCE_1K, Workload.PARTITIONS_10K));
-
-        assertThat(rows.rows())
-                .contains(
-                        List.of("produce_1k", "cpu_s_per_gb", "s/GB", "7", "5", "1.40x (target <= 1.50x: met)"),
-                        List.of("partitions_10k", "led_s", "s", "7 (target <= 10.5: met)", "-", "-"),
-                        List.of("partitions_10k", "restart_s", "s", "14 (target <= 13: missed)", "-", "-"));
     }
 
     @Test
@@ -87,20 +66,8 @@ class ComparisonTableTest {
 
         assertThat(rows.rows())
                 .contains(
-                        List.of(
-                                "latency_curve",
-                                "p99_ms@4000",
-                                "ms",
-                                "5 [unchecked]",
-                                "50 [unchecked]",
-                                "0.10x (target <= 0.33x: met)"),
-                        List.of(
-                                "latency_curve",
-                                "p99_ms@16000",
-                                "ms",
-                                "20 [unchecked]",
-                                "40 [unchecked]",
-                                "0.50x (target <= 0.33x: missed)"));
+                        List.of("latency_curve", "p99_ms@4000", "ms", "5 [unchecked]", "50 [unchecked]", "0.10x"),
+                        List.of("latency_curve", "p99_ms@16000", "ms", "20 [unchecked]", "40 [unchecked]", "0.50x"));
     }
 
     @Test
@@ -114,26 +81,14 @@ class ComparisonTableTest {
     }
 
     @Test
-    void targetsAreLowerOrUpperBounds() {
-        assertThat(ratio(List.of(30.0), List.of(10.0), MORE)).isEqualTo("3.00x (target >= 2x: met)");
-        assertThat(ratio(List.of(10.0), List.of(10.0), MORE)).isEqualTo("1.00x (target >= 2x: missed)");
-        assertThat(ratio(List.of(4.0), List.of(10.0), LESS)).isEqualTo("0.40x (target <= 0.50x: met)");
-        assertThat(ratio(List.of(6.0), List.of(10.0), LESS)).isEqualTo("0.60x (target <= 0.50x: missed)");
-    }
-
-    @Test
     void nothingIsDividedByNothing() {
-        assertThat(ratio(List.of(1.0), List.of(0.0), LESS)).isEqualTo("-");
-        assertThat(ratio(List.of(), List.of(1.0), LESS)).isEqualTo("-");
+        assertThat(ComparisonTable.ratio(List.of(1.0), List.of(0.0), P99)).isEqualTo("-");
+        assertThat(ComparisonTable.ratio(List.of(), List.of(1.0), P99)).isEqualTo("-");
     }
 
     @Test
     void recordsThatWereCountedHaveNoRatio() {
-        Metric counted = new Metric("acked", Metric.RECORDS, true, Double.NaN, Double.NaN);
-        assertThat(ratio(List.of(5.0), List.of(5.0), counted)).isEqualTo("-");
-    }
-
-    private static String ratio(List<Double> ours, List<Double> theirs, Metric metric) {
-        return ComparisonTable.ratio(ours, theirs, metric, metric.targetVsKafka());
+        Metric counted = new Metric("acked", Metric.RECORDS);
+        assertThat(ComparisonTable.ratio(List.of(5.0), List.of(5.0), counted)).isEqualTo("-");
     }
 }

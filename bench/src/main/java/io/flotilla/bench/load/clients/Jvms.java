@@ -61,7 +61,7 @@ public record Jvms(List<Long> brokers) {
             load.call();
             compiling = compilingPctSince(before, repetition);
             warmInARow = compiling <= WARM_PCT ? warmInARow + 1 : 0;
-        } while (warmInARow < WARM_REPETITIONS && total.seconds() < maxSeconds);
+        } while (warmInARow < WARM_REPETITIONS && Math.round(total.seconds()) < maxSeconds);
         return Map.of("warm_up_s", total.seconds(), COMPILING, compiling);
     }
 

@@ -27,7 +27,7 @@ public final class PairedLoad {
     private static final int AFTERWARDS_MS = 200;
 
     private static final double BYTES_PER_GB = 1e9;
-    private static final double BYTES_PER_MB = 1 << 20;
+    private static final double BYTES_PER_MB = 1e6;
 
     private final int recordsPerSecond;
     private final int recordBytes;

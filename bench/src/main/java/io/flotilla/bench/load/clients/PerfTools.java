@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
 
 /** Kafka's own perf tools, as they come, against any cluster. */
 public final class PerfTools {
+    /** The tools print MiB and call them MB. */
+    public static final double MB_PER_MIB = 1.048576;
+
     private static final int TIMEOUT_SECONDS = 900;
     private static final String TOOLS = "org.apache.kafka.tools.";
     private static final Pattern RATE = Pattern.compile("\\(([\\d.]+) MB/sec\\)");
@@ -33,7 +36,7 @@ public final class PerfTools {
      */
     public record Sending(int recordBytes, int recordsPerSecond, int lingerMs, int batchBytes) {}
 
-    /** What ProducerPerformance said; MB are 2^20 bytes. */
+    /** What ProducerPerformance said. */
     public record Produced(double mbPerSecond, int p99Ms) {
         static Produced parse(String output) {
             String last = output.lines()
@@ -45,11 +48,11 @@ public final class PerfTools {
             if (!rate.find() || !p99.find()) {
                 throw new CommandException("ProducerPerformance ended with an unknown line: " + last);
             }
-            return new Produced(Double.parseDouble(rate.group(1)), Integer.parseInt(p99.group(1)));
+            return new Produced(MB_PER_MIB * Double.parseDouble(rate.group(1)), Integer.parseInt(p99.group(1)));
         }
     }
 
-    /** What ConsumerPerformance said; MB are 2^20 bytes. The first rate includes joining a group, the second does not. */
+    /** What ConsumerPerformance said. The first rate includes joining a group, the second does not. */
     public record Consumed(double mb, double mbPerSecond, double fetchMbPerSecond) {
         static Consumed parse(String output) {
             List<String> lines = output.lines().filter(line -> !line.isBlank()).toList();
@@ -63,7 +66,7 @@ public final class PerfTools {
         }
 
         private static double field(String[] fields, int index) {
-            return Double.parseDouble(fields[index].strip());
+            return MB_PER_MIB * Double.parseDouble(fields[index].strip());
         }
     }
 

@@ -10,6 +10,8 @@ import io.flotilla.cli.options.CommandException;
 import org.junit.jupiter.api.Test;
 
 class PerfToolsTest {
+    private static final double MIB = (1 << 20) / 1e6;
+
     @Test
     void ofAProducerTheLastLineCounts() {
         Produced produced = Produced.parse("""
@@ -19,7 +21,7 @@ class PerfToolsTest {
                 60000 records sent, 37154.1 records/sec (36.28 MB/sec), 655.2 ms avg latency, 1200.00 ms max latency, 700 ms 50th, 1000 ms 95th, 1100 ms 99th, 1190 ms 99.9th.
                 """);
 
-        assertThat(produced).isEqualTo(new Produced(36.28, 1100));
+        assertThat(produced).isEqualTo(new Produced(36.28 * MIB, 1100));
     }
 
     @Test
@@ -30,7 +32,7 @@ class PerfToolsTest {
 
                 """);
 
-        assertThat(consumed).isEqualTo(new Consumed(58.5938, 29.2969, 36.6211));
+        assertThat(consumed).isEqualTo(new Consumed(58.5938 * MIB, 29.2969 * MIB, 36.6211 * MIB));
     }
 
     @Test
