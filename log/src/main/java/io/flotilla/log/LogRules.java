@@ -1,5 +1,6 @@
 package io.flotilla.log;
 
+import io.flotilla.log.flush.FlushRules;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.snapshot.Snapshot;
 
@@ -7,16 +8,23 @@ import io.flotilla.log.snapshot.Snapshot;
  * What a log's safety hangs on that no file system could break for a test. Not a setting: {@link #LOG} is what runs. They are
  * methods of an object so that tests can break them and prove that the checkers notice; nothing outside this package can.
  */
-public class LogRules {
+public class LogRules implements FlushRules {
     /** The rules as they must be. */
     public static final LogRules LOG = new LogRules();
 
-    LogRules() {}
+    /** Just as safe, for simulations: even the smallest appends switch between redo journal and segment every few rounds. */
+    public static final LogRules SWITCHING = new LogRules() {
+        @Override
+        public int journalLimit(int chosenBytes, long round) {
+            return switch ((int) (round % 7)) {
+                case 3, 4 -> 0;
+                case 6 -> 128;
+                default -> chosenBytes;
+            };
+        }
+    };
 
-    /** A flush round writes only what the disk manages in a short time. Otherwise one busy log would stop the others, and the votes. */
-    public boolean boundsFlushRounds() {
-        return true;
-    }
+    LogRules() {}
 
     /** Where what is known of producers ends when the log is cut: with the log. Else the next batch counts as a repetition. */
     long forgetSequencesFrom(long cutIndex) {

@@ -76,7 +76,7 @@ final class DirectoriesWorkload {
                     tasks.background,
                     UnpooledByteBufAllocator.DEFAULT,
                     () -> 0,
-                    LogRules.LOG);
+                    i == 0 ? LogRules.SWITCHING : LogRules.LOG);
             directories[i].setRedoBytes(redoBytes);
             if (random.nextBoolean()) {
                 // Any other work may overlap with a stop.

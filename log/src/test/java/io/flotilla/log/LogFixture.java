@@ -76,6 +76,7 @@ public final class LogFixture {
                 random.nextInt(4) == 0 ? 0 : 128 << random.nextInt(13));
         redoBytes = random.nextInt(4) == 0 ? 0 : 2048L << random.nextInt(10);
         recheckMs = random.nextInt(3) == 0 ? 0 : 1000L << random.nextInt(6);
+        rules = random.nextBoolean() ? LogRules.LOG : LogRules.SWITCHING;
     }
 
     /** Where the files of the log are. */

@@ -228,6 +228,50 @@ class RedoTest {
         assertThat(fixture.log.lastIndex()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void appendsThatSwitchBetweenJournalAndSegmentSurviveACrashAtEveryWrite(boolean powerLost) throws IOException {
+        int appends = 20;
+        long reported = 0;
+        for (int changes = 0; reported < appends; changes++) {
+            LogFixture crashing = new LogFixture();
+            crashing.rules = LogRules.SWITCHING;
+            crashing.config = LogConfig.DEFAULT;
+            crashing.redoBytes = 4096;
+            crashing.open();
+            crashing.tasks.runAll();
+            failAfter(crashing, changes);
+            for (int i = 0; i < appends && crashing.failure == null; i++) {
+                crashing.log.append(Batches.records(Compression.NONE, 300, i), 1, 0);
+                crashing.tasks.runAll();
+            }
+            reported = crashing.log.durableIndex();
+            crashing.kill();
+            crashing.disk.setFaults((operation, path) -> {});
+            if (powerLost) {
+                crashing.disk.powerLoss(changes % 2 == 0 ? Seeds.nothingKept() : Seeds.random(changes));
+            }
+            assertThat(crashing.open().lastIndex()).isBetween(reported, reported + 1);
+            crashing.close();
+        }
+        Path segment = SegmentFiles.log(fixture.path(), 0);
+        assertThat(synced).containsSequence(segment, segment).contains(RedoJournal.file(LogFixture.ROOT, 1));
+    }
+
+    /** Lets so many changes reach the disk, and notes the syncs among them. */
+    private void failAfter(LogFixture crashing, int changes) {
+        int[] left = {changes};
+        synced.clear();
+        crashing.disk.setFaults((operation, path) -> {
+            if (operation.isChange() && left[0]-- <= 0) {
+                crashing.disk.killProcess();
+                throw new IOException("killed");
+            } else if (operation == Operation.SYNC) {
+                synced.add(path);
+            }
+        });
+    }
+
     @Test
     void aLogThatIsReplacedDuringAStopIsNotFilledFromItsPredecessor() throws IOException {
         fixture.open();

@@ -82,14 +82,19 @@ final class FloodingProducer {
                 batch.producer(producerId, (short) 0, sequence);
             }
             batch.append(client.process().millis(), null, value);
-            return ProduceRequest.builder()
-                    .acks((short) -1)
-                    .timeoutMs(REQUEST_TIMEOUT_MS)
-                    .topicData(List.of(ProduceRequest.Topic.builder()
-                            .name(topic)
-                            .partitionData(List.of(new ProduceRequest.Partition(0, batch.build())))
-                            .build()))
-                    .build();
+            return request(topic, batch);
         }
+    }
+
+    /** Sends the batch to the topic's first partition, with acks=all. */
+    static ProduceRequest request(String topic, RecordBatchBuilder batch) {
+        return ProduceRequest.builder()
+                .acks((short) -1)
+                .timeoutMs(REQUEST_TIMEOUT_MS)
+                .topicData(List.of(ProduceRequest.Topic.builder()
+                        .name(topic)
+                        .partitionData(List.of(new ProduceRequest.Partition(0, batch.build())))
+                        .build()))
+                .build();
     }
 }

@@ -20,6 +20,10 @@ public record Rules(
         this(raft, log, serving, TransactionRules.TRANSACTIONS, 64L << 20);
     }
 
+    public Rules withLog(LogRules changed) {
+        return new Rules(raft, changed, serving, transactions, maxUnsettledBytes);
+    }
+
     public Rules withTransactions(TransactionRules changed) {
         return new Rules(raft, log, serving, changed, maxUnsettledBytes);
     }

@@ -85,7 +85,7 @@ public final class LogDirectory {
         this.blocking = blocking;
         this.identity = new DirectoryIdentity(this.files, path);
         this.notes = new DirectoryNotes(this.files, path);
-        this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, nanoTime, rules.boundsFlushRounds(), this::fenced);
+        this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, nanoTime, rules, this::fenced);
         this.background = new BackgroundPace(nanoTime);
         this.redo = new DirectoryRedo(this.files, path, flusher, syncing);
         this.removals = new PacedRemovals(this.files, blocking);

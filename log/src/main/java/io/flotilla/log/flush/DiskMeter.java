@@ -1,14 +1,12 @@
 package io.flotilla.log.flush;
 
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Times the flush rounds of a disk, and derives how many bytes the next one may write. Small rounds show the latency of a sync,
+ * Times the flush rounds of a disk, and derives how many bytes the next one may write and journal. Small rounds show the latency of a sync,
  * and the others the bandwidth. Thread-safe; rounds do not overlap.
  */
 @NullMarked
@@ -30,10 +28,12 @@ final class DiskMeter {
     private static final int FULL_ROUNDS_PER_PROBE = 32;
 
     private final LongSupplier nanoTime;
-    private final AtomicLong syncedBytes = new AtomicLong();
-    private final AtomicInteger syncs = new AtomicInteger();
+    private final FlushRules rules;
+    private final JournalPolicy journal;
 
     private volatile long budget = FIRST_BUDGET;
+    private volatile int journalLimit = JournalPolicy.HIGH_LIMIT;
+    private volatile long zeroBytes;
     private volatile long peakBytesPerSecond;
     private volatile long syncNanos;
     private volatile double busyShare;
@@ -42,12 +42,14 @@ final class DiskMeter {
     // Touched by the thread that begins or ends a round.
     private final long[] latencies = new long[3];
     private int oldestLatency;
+    private long rounds;
     private int fullRounds;
     private long plannedBytes;
 
     /** Guards the fields below, which {@link #sample} shares with the rounds. */
     private final ReentrantLock lock = new ReentrantLock();
 
+    private final DiskWork round = new DiskWork();
     private boolean running;
     private boolean full;
     private long begunAtNanos;
@@ -55,13 +57,23 @@ final class DiskMeter {
     private long busyNanos;
     private long saturatedNanos;
 
-    DiskMeter(LongSupplier nanoTime) {
+    DiskMeter(LongSupplier nanoTime, FlushRules rules) {
+        this.rules = rules;
         this.nanoTime = nanoTime;
         this.sampledAtNanos = nanoTime.getAsLong();
+        this.journal = new JournalPolicy(sampledAtNanos);
+    }
+
+    /** The most bytes of one log that the next round should journal. */
+    int journalLimit() {
+        return journalLimit;
     }
 
     /** The bytes that the next round may write. */
     long budget() {
+        if (!rules.boundsFlushRounds()) {
+            return Long.MAX_VALUE;
+        }
         return isProbing() ? MIN_BUDGET : budget;
     }
 
@@ -72,10 +84,10 @@ final class DiskMeter {
     /** @param leavesWork whether the budget kept some work out of the round */
     void beginRound(long bytes, boolean leavesWork) {
         plannedBytes = bytes;
-        syncedBytes.set(0);
-        syncs.set(0);
+        zeroBytes = 0;
         lock.lock();
         try {
+            round.clear();
             running = true;
             full = leavesWork;
             begunAtNanos = nanoTime.getAsLong();
@@ -84,9 +96,22 @@ final class DiskMeter {
         }
     }
 
-    void synced(long bytes) {
-        syncedBytes.addAndGet(bytes);
-        syncs.incrementAndGet();
+    /** Counts a sync; {@link DiskWork} defines the amounts. */
+    void synced(long syncedBytes, long newBytes, long journaledBytes) {
+        lock.lock();
+        try {
+            round.syncs++;
+            round.syncedBytes += syncedBytes;
+            round.newBytes += newBytes;
+            round.journaledBytes += journaledBytes;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The round wrote zeros to extend the redo journal. They take bandwidth, but are no part of a budget. */
+    void journalGrew(long bytes) {
+        zeroBytes = bytes;
     }
 
     void endRound() {
@@ -95,20 +120,25 @@ final class DiskMeter {
             long now = nanoTime.getAsLong();
             countRoundUntil(now);
             running = false;
-            learn(now - begunAtNanos);
+            round.rounds = 1;
+            round.nanos = now - begunAtNanos;
+            learn(round.nanos);
+            round.syncedBytes += zeroBytes;
+            journal.roundEnded(round, now);
+            journalLimit = rules.journalLimit(journal.limit(), ++rounds);
         } finally {
             lock.unlock();
         }
     }
 
     private void learn(long tookNanos) {
-        long reached = (long) (syncedBytes.get() * 1e9 / Math.max(1, tookNanos));
+        long reached = (long) (round.syncedBytes * 1e9 / Math.max(1, tookNanos));
         if (reached > peakBytesPerSecond) {
             peakBytesPerSecond = reached;
         }
         boolean probed = isProbing();
-        boolean small = syncedBytes.get() <= SMALL_ROUND_BYTES && syncs.get() <= SMALL_ROUND_SYNCS;
-        if (small && syncs.get() > 0) {
+        boolean small = round.syncedBytes <= SMALL_ROUND_BYTES && round.syncs <= SMALL_ROUND_SYNCS;
+        if (small && round.syncs > 0) {
             addLatency(tookNanos);
         }
         if (small || probed) {
@@ -117,7 +147,7 @@ final class DiskMeter {
             fullRounds++;
         }
         if (!probed && (full || !small)) {
-            resize(Math.max(plannedBytes, syncedBytes.get()), tookNanos);
+            resize(Math.max(plannedBytes, round.syncedBytes), tookNanos);
         }
     }
 

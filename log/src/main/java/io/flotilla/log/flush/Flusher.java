@@ -64,7 +64,6 @@ public final class Flusher {
     private final FairQueue queue = new FairQueue();
     private final DiskMeter meter;
     private final HangWatch hangs;
-    private final boolean bounded;
 
     private final AtomicReference<LogFailure> failure = new AtomicReference<>();
     private volatile RedoJournal redo;
@@ -76,7 +75,6 @@ public final class Flusher {
      * @param executor where rounds run; its tasks block on the disk
      * @param concurrency most targets written at a time, at least 1
      * @param nanoTime a monotonic clock, which times the rounds
-     * @param bounded true, except in tests of the checkers
      * @param onFence told once, on any thread, when the directory fails
      */
     public Flusher(
@@ -84,11 +82,10 @@ public final class Flusher {
             Executor executor,
             int concurrency,
             LongSupplier nanoTime,
-            boolean bounded,
+            FlushRules rules,
             Consumer<LogFailure> onFence) {
-        this.meter = new DiskMeter(nanoTime);
+        this.meter = new DiskMeter(nanoTime, rules);
         this.hangs = new HangWatch(directory, LOG);
-        this.bounded = bounded;
         this.directory = directory;
         this.executor = executor;
         this.concurrency = concurrency;
@@ -147,8 +144,18 @@ public final class Flusher {
 
     /** A target has completed a sync of so many bytes. */
     public void synced(long bytes) {
-        meter.synced(bytes);
+        synced(bytes, 0);
+    }
+
+    /** The same for a sync that also covered bytes that the redo journal had made durable. */
+    public void synced(long newBytes, long journaledBytes) {
+        meter.synced(newBytes + journaledBytes, newBytes, 0);
         hangs.progressed();
+    }
+
+    /** The most bytes of one log that a round journals: what a sync of its own is worth on this disk. */
+    public int journalLimit() {
+        return meter.journalLimit();
     }
 
     /** Bytes that the logs have yet to write. */
@@ -223,7 +230,7 @@ public final class Flusher {
 
     /** Begins the next round, or ends it all when there is nothing to do: then null. Only for whoever ended the round before. */
     private Round nextRound() {
-        while (true) {
+        while (isRoundDue()) {
             awaited = false;
             List<FlushTarget> targets = takeDirty();
             // Not before all are out of the queue, or one might be in the round twice. What is queued from here on
@@ -239,22 +246,25 @@ public final class Flusher {
                 }
                 return round;
             }
-            if (!queue.isEmpty()) {
-                continue;
-            }
-            running.set(false);
-            // Who marked something before that left it to this worker.
-            if (!awaited || !running.compareAndSet(false, true)) {
-                return null;
-            }
         }
+        return null;
+    }
+
+    /** Whether this worker goes on. Patient targets alone get no round, unless they must hear of a failure. */
+    private boolean isRoundDue() {
+        if (awaited || !queue.isEmpty() || failure.get() != null && !dirty.isEmpty()) {
+            return true;
+        }
+        running.set(false);
+        // Who marked something before that left it to this worker.
+        return awaited && running.compareAndSet(false, true);
     }
 
     private List<FlushTarget> takeDirty() {
         for (FlushTarget target = dirty.poll(); target != null; target = dirty.poll()) {
             queue.add(target);
         }
-        return queue.take(bounded ? meter.budget() : Long.MAX_VALUE);
+        return queue.take(meter.budget());
     }
 
     private void flushShared() {
@@ -263,7 +273,7 @@ public final class Flusher {
         }
         try {
             if (failure.get() == null && !shared.uncommitted().isEmpty()) {
-                synced(shared.commit());
+                shared.commit(meter);
             }
         } catch (ShortageException e) {
             LOG.debug("The redo journal of log directory {} cannot be written: {}", directory, e.getMessage());

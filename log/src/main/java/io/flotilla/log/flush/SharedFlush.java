@@ -70,15 +70,15 @@ final class SharedFlush {
         }
     }
 
-    /** Makes durable what was written, which must be something. Returns the bytes that it synced. */
-    long commit() throws IOException {
-        redo.commit(frame, written);
+    /** Makes durable what was written, which must be something. */
+    void commit(DiskMeter meter) throws IOException {
+        meter.journalGrew(redo.commit(frame, written));
         for (int i = 0; i < written.size(); i++) {
             written.get(i).redone(reports);
         }
         written.clear();
         reports.post();
-        return bytes;
+        meter.synced(bytes, bytes, bytes);
     }
 
     /** What was written and is not durable. */

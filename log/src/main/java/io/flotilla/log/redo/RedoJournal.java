@@ -184,17 +184,21 @@ public final class RedoJournal {
      * Makes the bytes of a frame durable, after {@link #hasRoomFor}.
      *
      * @param debtors whose they are: they owe a sync of their segments from now on
+     * @return the bytes by which the file grew, which the disk wrote as well
      * @throws ShortageException when there is no room on the disk, or no file can be opened: nothing has been done
      * @throws IOException when the disk failed
      */
-    public void commit(RedoFrame frame, Collection<? extends Debtor> debtors) throws IOException {
+    public long commit(RedoFrame frame, Collection<? extends Debtor> debtors) throws IOException {
         writing.lock();
         try {
+            open(present());
+            long length = present().length;
             write(frame);
             present().debtors.addAll(debtors);
             for (Debtor debtor : debtors) {
                 present().groups.add(debtor.group());
             }
+            return present().length - length;
         } finally {
             writing.unlock();
         }

@@ -94,7 +94,7 @@ final class ActiveFile {
     /** Makes all written bytes durable in the file, which must be open. */
     void sync() throws IOException {
         Objects.requireNonNull(handle).sync();
-        flusher.synced(unsyncedBytes + journaledBytes);
+        flusher.synced(unsyncedBytes, journaledBytes);
         clearPending();
     }
 

@@ -32,9 +32,6 @@ public final class LogWriter extends RedoTarget {
      */
     public static final int MOST_UNSYNCED_BYTES = 4 << 20;
 
-    /** Most bytes of appends that are made durable in the redo journal: of more, writing them twice costs more than a sync. */
-    private static final int MOST_REDO_BYTES = 32 << 10;
-
     /** Most bytes of a segment that wait for its sync: the next large append waits until all are on the disk, and the round with it. */
     private static final int MOST_OWED_BYTES = 256 << 10;
 
@@ -134,7 +131,7 @@ public final class LogWriter extends RedoTarget {
         if (onlySteps || file.unsyncedBytes() + bytes > MOST_UNSYNCED_BYTES) {
             return SYNC_COST_BYTES + file.journaledBytes() + file.unsyncedBytes();
         }
-        return fitsRedo(bytes) ? REDO_COST_BYTES : SYNC_COST_BYTES + file.journaledBytes();
+        return fitsRedo(bytes) ? REDO_COST_BYTES : flusher.journalLimit() + file.journaledBytes();
     }
 
     /** Queues a step; what was queued before is durable when it runs. */
@@ -297,7 +294,7 @@ public final class LogWriter extends RedoTarget {
     }
 
     private boolean hasMuchToWrite() {
-        return queue.bytes() > MOST_REDO_BYTES;
+        return queue.bytes() > flusher.journalLimit();
     }
 
     @Override
@@ -333,7 +330,7 @@ public final class LogWriter extends RedoTarget {
     }
 
     private boolean fitsRedo(long bytes) {
-        return bytes <= MOST_REDO_BYTES && file.journaledBytes() + bytes <= MOST_OWED_BYTES;
+        return bytes <= flusher.journalLimit() && file.journaledBytes() + bytes <= MOST_OWED_BYTES;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.flotilla.log.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.LogRules;
 import io.flotilla.log.Tasks;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.TooManyOpenFilesException;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FlusherTest {
     private final Tasks tasks = new Tasks();
     private final List<LogFailure> fences = new ArrayList<>();
-    private final Flusher flusher = new Flusher(Path.of("/d"), tasks.background, 3, () -> 0, true, fences::add);
+    private final Flusher flusher = new Flusher(Path.of("/d"), tasks.background, 3, () -> 0, LogRules.LOG, fences::add);
 
     /** Counts what it is asked to do. */
     private static class Target extends FlushTarget {
@@ -116,6 +117,23 @@ class FlusherTest {
         flusher.markDirty(patient);
         tasks.runAll();
         assertThat(patient.flushes).as("it is in a hurry now").isEqualTo(2);
+    }
+
+    @Test
+    void aPatientTargetThatIsMarkedDuringARoundStartsNoOther() {
+        Target patient = new Target();
+        flusher.markDirty(new Target() {
+            @Override
+            protected void flush() {
+                flusher.markPatient(patient);
+            }
+        });
+        tasks.runAll();
+        assertThat(patient.flushes).isZero();
+
+        flusher.markDirty(new Target());
+        tasks.runAll();
+        assertThat(patient.flushes).isEqualTo(1);
     }
 
     @Test
@@ -228,7 +246,7 @@ class FlusherTest {
                 }
             });
         };
-        Flusher busy = new Flusher(Path.of("/d"), executor, 3, () -> 0, true, fences::add);
+        Flusher busy = new Flusher(Path.of("/d"), executor, 3, () -> 0, LogRules.LOG, fences::add);
         if (withRedo) {
             busy.use(redoJournal());
         }

@@ -2,6 +2,7 @@ package io.flotilla.log.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.LogRules;
 import io.flotilla.log.Tasks;
 import io.flotilla.log.model.LogFailure;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ class SchedulingTest {
     private long bytesPerSecond = 125 * MB;
     private long syncNanos = MS / 3;
     private final Tasks tasks = new Tasks();
-    private final Flusher flusher = new Flusher(Path.of("/d"), tasks.background, 1, () -> now, true, failure -> {});
+    private final Flusher flusher =
+            new Flusher(Path.of("/d"), tasks.background, 1, () -> now, LogRules.LOG, failure -> {});
 
     /** Always has so many bytes to write. */
     private final class Writer extends FlushTarget {

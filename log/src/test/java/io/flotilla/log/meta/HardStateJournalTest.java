@@ -3,6 +3,7 @@ package io.flotilla.log.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.log.LogRules;
 import io.flotilla.log.Seeds;
 import io.flotilla.log.Tasks;
 import io.flotilla.log.flush.Flusher;
@@ -46,7 +47,7 @@ class HardStateJournalTest {
     }
 
     private void open() throws IOException {
-        flusher = new Flusher(DIRECTORY, tasks.background, 4, () -> 0, true, failure -> {});
+        flusher = new Flusher(DIRECTORY, tasks.background, 4, () -> 0, LogRules.LOG, failure -> {});
         journal = HardStateJournal.open(disk, DIRECTORY, flusher, lastStop, damage -> {
             heard = damage;
         });

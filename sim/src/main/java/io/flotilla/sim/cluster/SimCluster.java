@@ -97,7 +97,8 @@ public final class SimCluster {
             numberRack(properties, id);
             // Between brokers with equally many loops, no frame changes its loop.
             int ownLoops = loops > 1 && id == 3 ? loops + 1 : loops;
-            SimBroker broker = new SimBroker(subnet, id, world, network, metrics, ownLoops, properties, variant);
+            Variant own = id == 2 ? variant.switchingJournal() : variant;
+            SimBroker broker = new SimBroker(subnet, id, world, network, metrics, ownLoops, properties, own);
             // Half of the disks are quick; the slowest of the others take some ten milliseconds for a sync.
             broker.setDiskDelay(random.nextBoolean() ? 100_000L : 100_000L << random.nextInt(8));
             broker.setObjectStore(objectStore);

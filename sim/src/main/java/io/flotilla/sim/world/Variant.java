@@ -2,6 +2,7 @@ package io.flotilla.sim.world;
 
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.txn.TransactionRules;
+import io.flotilla.log.LogRules;
 import io.flotilla.log.fs.FileSystem;
 import java.util.function.UnaryOperator;
 
@@ -22,6 +23,13 @@ public record Variant(Rules rules, UnaryOperator<FileSystem> disk, double mostDr
 
     public Variant(Rules rules, UnaryOperator<FileSystem> disk, double mostDrift) {
         this(rules, disk, mostDrift, false);
+    }
+
+    /** The same brokers with {@link LogRules#SWITCHING}, unless their log is what is wrong. */
+    public Variant switchingJournal() {
+        return rules.log().equals(LogRules.LOG)
+                ? new Variant(rules.withLog(LogRules.SWITCHING), disk, mostDrift, onWindows)
+                : this;
     }
 
     /** The same brokers with another first epoch for transactional ids, unless their coordinator is what is wrong. */
