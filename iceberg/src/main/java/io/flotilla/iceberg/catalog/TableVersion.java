@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.flotilla.iceberg.commit.Tables;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.wire.message.ExportTableResponse.File;
-import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -19,6 +18,7 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.util.JsonUtil;
+import org.apache.iceberg.util.ThreadPools;
 
 /** A loaded table that nothing refreshes, so a commit builds on exactly the snapshot whose progress was read. */
 record TableVersion(Table table, Progress progress) implements Tables.Version {
@@ -40,13 +40,11 @@ record TableVersion(Table table, Progress progress) implements Tables.Version {
 
     @Override
     public boolean append(List<File> files, Progress next) {
-        // Iceberg's own threads would hold up the JVM's exit for two minutes while the store hangs.
-        ExecutorService thisThread = ImmediateEventExecutor.INSTANCE;
         BaseTransaction draft = (BaseTransaction) table.newTransaction();
-        AppendFiles append = draft.newAppend().scanManifestsWith(thisThread).writeManifestsWith(thisThread, 1);
+        AppendFiles append = draft.newAppend();
         files.forEach(file -> append.appendFile(parse(file)));
         StoredProgress.summary(next).forEach(append::set);
-        append.commit();
+        writeManifests(append);
         TableMetadata appended = draft.currentMetadata();
         TableMetadata updated = TableMetadata.buildFrom(appended)
                 .setProperties(StoredProgress.properties(next, appended.lastSequenceNumber()))
@@ -57,6 +55,16 @@ record TableVersion(Table table, Progress progress) implements Tables.Version {
             return true;
         } catch (CommitFailedException e) {
             return false;
+        }
+    }
+
+    /** Avoids Iceberg's shared pool, which would hold up the JVM's exit for two minutes while the store hangs. */
+    private static void writeManifests(AppendFiles append) {
+        ExecutorService thread = ThreadPools.newFixedThreadPool("flotilla-iceberg-manifests", 1);
+        try {
+            append.scanManifestsWith(thread).writeManifestsWith(thread, 1).commit();
+        } finally {
+            thread.shutdownNow();
         }
     }
 
