@@ -60,7 +60,7 @@ public final class ReplicaOpener {
     /** Appends sent to one follower of one partition and not acknowledged yet. */
     private static final int MAX_INFLIGHT_APPENDS = 64;
 
-    /** The bytes that those may have however small the memory is: a follower drops what it cannot take. */
+    /** A send window may reach this size even with little memory, because a follower drops what it cannot take. */
     private static final long MIN_WINDOW_BYTES = 4L << 20;
 
     /** Small, because the log before a metadata snapshot leaves the disk in whole segments. A larger batch gets a segment of its own. */

@@ -37,10 +37,10 @@ final class Admissions {
 
     /** The commits that an admission waits for. */
     private static final class Commits {
-        /** Of a record that lists all added and reserved partitions, as every later record does until the decision. */
+        /** The commit of a record that lists all added and reserved partitions, as every later record does until the decision. */
         CompletableFuture<Void> listed = new CompletableFuture<>();
 
-        /** Of the record that completes a previous v1 transaction. Until then a successor repeats its markers, which would end this one. */
+        /** The commit that completes a previous v1 transaction. Until then a successor repeats its markers, which would end this one. */
         CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
 
         CompletableFuture<Void> writable() {
@@ -58,6 +58,7 @@ final class Admissions {
     /**
      * Returns whether a partition needs no proof that this coordinator still leads. A successor that ends the transaction sends the
      * partition a marker. If that is not there yet, it either overtakes the batch, which is then refused, or ends it.
+     * A v1 client always needs the proof: its next transaction has the same epoch, and could join one that awaits its marker.
      *
      * @param markerTerm the coordinator epoch of the producer's last marker in the partition, or -1 if unknown
      */

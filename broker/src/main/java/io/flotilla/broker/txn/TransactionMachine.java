@@ -134,7 +134,7 @@ public final class TransactionMachine implements CoordinatorMachine {
      */
     public Outcome<TxnResult> addPartitions(
             String id, ProducerEpoch client, List<TxnPartition> partitions, boolean v2, int markerTerm) {
-        return add(id, client, partitions, v2, !v2 || admissions.isTrustedBy(markerTerm));
+        return add(id, client, partitions, v2, admissions.isTrustedBy(markerTerm));
     }
 
     private Outcome<TxnResult> add(

@@ -98,7 +98,7 @@ public final class TransactionVerifier {
                 });
     }
 
-    /** Speaks for all partitions of a request; see {@link Admissions#isTrustedBy}. */
+    /** Returns the latest term of the partitions' markers, or -1 if one has none; see {@link Admissions#isTrustedBy}. */
     private int markerTerm(List<Question> questions) {
         IntSummaryStatistics terms =
                 questions.stream().mapToInt(Question::markerTerm).summaryStatistics();

@@ -123,6 +123,23 @@ class AdmissionsTest extends CoordinatorFixture {
         assertThat(verify(producer, B, markerTerm)).as("a refusal").isCompletedExceptionally();
     }
 
+    /**
+     * The client may have ended the transaction at a successor, and now begins the next. Until the successor's marker arrives, the
+     * partition would take the new batch into the old transaction, without asking any coordinator.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeposedCoordinatorAddsNoPartitionForAV1Client(boolean onlyReserved) {
+        ProducerEpoch producer = end(begin(false), true, false).producer();
+        add(producer, B, false);
+        log.holdCommits = true;
+        log.depose();
+
+        CompletableFuture<TxnResult> add = admit(producer, onlyReserved ? A : B, false);
+        failOver();
+        assertThat(add).isCompletedExceptionally();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"format 4", "new producer id", "small batches", "full heap"})
     void withoutAReservationThePartitionWaitsForItsOwnRecord(String reason) {

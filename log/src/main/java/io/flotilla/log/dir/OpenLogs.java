@@ -128,10 +128,11 @@ final class OpenLogs {
      */
     record Request(LogFiles files, LogId id, byte[] initialConfiguration, LogConfig config, Losses losses, Mode mode) {}
 
-    /** The method of {@link DirectoryLogs} that a request comes from. */
     enum Mode {
         PLAIN,
+        /** Checks the whole log, not only the part after its newest snapshot. */
         CHECKED,
+        /** Leaves the sync of a new log's name to {@link DirectoryLogs#syncNames}. */
         UNSYNCED
     }
 
