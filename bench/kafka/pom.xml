@@ -39,5 +39,25 @@
         <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${kafka.version}</version></dependency>
       </dependencies>
     </profile>
+    <!-- A Connect worker with Iceberg's sink. -->
+    <profile>
+      <id>iceberg-sink</id>
+      <properties>
+        <kafka.version>4.3.1</kafka.version>
+        <iceberg.version>1.12.0</iceberg.version>
+        <aws.version>2.59.7</aws.version>
+      </properties>
+      <dependencies>
+        <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version></dependency>
+        <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-kafka-connect</artifactId><version>${iceberg.version}</version></dependency>
+        <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-parquet</artifactId><version>${iceberg.version}</version></dependency>
+        <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-orc</artifactId><version>${iceberg.version}</version></dependency>
+        <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-aws</artifactId><version>${iceberg.version}</version></dependency>
+        <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version></dependency>
+        <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws.version}</version></dependency>
+        <dependency><groupId>software.amazon.awssdk</groupId><artifactId>kms</artifactId><version>${aws.version}</version></dependency>
+        <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><version>3.4.2</version></dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

@@ -20,7 +20,13 @@ import picocli.CommandLine.Spec;
 /** {@code flotilla bench}: compares systems, or takes profiles. */
 @Command(
         name = "bench",
-        subcommands = {PairCommand.class, ScaleCommand.class, MirrorCommand.class, MicroCommand.class},
+        subcommands = {
+            PairCommand.class,
+            ScaleCommand.class,
+            MirrorCommand.class,
+            IcebergCommand.class,
+            MicroCommand.class
+        },
         description = {
             "Compare Flotilla with Apache Kafka on this machine.",
             "",

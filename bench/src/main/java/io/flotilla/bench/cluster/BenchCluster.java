@@ -50,7 +50,7 @@ public final class BenchCluster implements AutoCloseable {
      * Starts a new cluster and returns when it serves.
      *
      * @param heap of each broker, as JVMs take it: {@code 1g}
-     * @param moreProperties lines for the {@code server.properties} of each, of properties that all systems know
+     * @param moreProperties lines for the {@code server.properties} of each, of properties that all systems know; {@code {broker}} stands for its id
      * @param modelled whether the brokers run on {@link ModelledHardware}
      */
     public static BenchCluster start(

@@ -59,7 +59,9 @@ final class Launcher {
                 hardware.add(id, ports(3).get(id - 1), ports(2).get(id - 1));
                 own = ServerProperties.behindProxies(own, id, ports(2), ports(3));
             }
-            Files.writeString(properties(id), programs.security().apply(system, own) + moreProperties);
+            Files.writeString(
+                    properties(id),
+                    programs.security().apply(system, own) + moreProperties.replace("{broker}", Integer.toString(id)));
             if (system.isKafka()) {
                 programs.kafkaTool(
                         "kafka.tools.StorageTool",

@@ -75,11 +75,16 @@ public final class Programs {
 
     /** Starts MirrorMaker 2, which runs until the caller ends it. It counts as a broker for pinning. */
     public Process startMirrorMaker(String heap, Path properties) throws IOException {
+        return startConnect("mirrormaker", "org.apache.kafka.connect.mirror.MirrorMaker", heap, properties);
+    }
+
+    /** The same for any program of Kafka Connect, with the libraries of a profile in {@code bench/kafka/pom.xml}. */
+    Process startConnect(String profile, String type, String heap, Path... properties) throws IOException {
         List<String> command = kafkaCommand(
-                installation.kafkaLibraries().resolve("mirrormaker"),
+                installation.kafkaLibraries().resolve(profile),
                 List.of("-Xms" + heap, "-Xmx" + heap, "-XX:+UseG1GC"),
-                "org.apache.kafka.connect.mirror.MirrorMaker");
-        command.add(properties.toString());
+                type);
+        List.of(properties).forEach(file -> command.add(file.toString()));
         Path log = Files.createTempFile(processes.directory(), "program-", ".log");
         return processes.start(new ProcessBuilder(pinning.broker(command))
                 .redirectErrorStream(true)

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -18,8 +19,7 @@ public final class PacedProducer implements AutoCloseable {
     private static final int BATCH_BYTES = 65_536;
 
     private final KafkaProducer<byte[], byte[]> producer;
-    private final String topic;
-    private final byte[] value;
+    private final Supplier<ProducerRecord<byte[], byte[]>> source;
 
     public PacedProducer(String bootstrap, String topic, int recordBytes, int lingerMs) {
         this(bootstrap, topic, recordBytes, Map.of("linger.ms", lingerMs, "batch.size", BATCH_BYTES));
@@ -27,12 +27,20 @@ public final class PacedProducer implements AutoCloseable {
 
     /** @param settings of the producer, where they differ from its defaults */
     public PacedProducer(String bootstrap, String topic, int recordBytes, Map<String, ?> settings) {
+        this(bootstrap, settings, equalRecords(topic, recordBytes));
+    }
+
+    public PacedProducer(String bootstrap, Map<String, ?> settings, Supplier<ProducerRecord<byte[], byte[]>> source) {
         Properties config = ClientSettings.of(bootstrap, settings);
         this.producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
-        this.topic = topic;
-        this.value = new byte[recordBytes];
+        this.source = source;
+    }
+
+    private static Supplier<ProducerRecord<byte[], byte[]>> equalRecords(String topic, int recordBytes) {
+        byte[] value = new byte[recordBytes];
         // Not zeros, which some disks do not store.
         new Random(1).nextBytes(value);
+        return () -> new ProducerRecord<>(topic, value);
     }
 
     /** How much was sent, and the time until all of it was acknowledged. */
@@ -52,9 +60,7 @@ public final class PacedProducer implements AutoCloseable {
         long begin = System.nanoTime();
         long records = 0;
         for (; System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(seconds); records++) {
-            producer.send(
-                    new ProducerRecord<>(topic, value),
-                    (metadata, failure) -> failed.addAndGet(failure == null ? 0 : 1));
+            producer.send(source.get(), (metadata, failure) -> failed.addAndGet(failure == null ? 0 : 1));
         }
         flush(failed);
         double nanos = System.nanoTime() - begin;
@@ -77,7 +83,7 @@ public final class PacedProducer implements AutoCloseable {
             while (System.nanoTime() - due < 0) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            producer.send(new ProducerRecord<>(topic, value), (metadata, failure) -> {
+            producer.send(source.get(), (metadata, failure) -> {
                 latencies[number] = System.nanoTime() - due;
                 failed.addAndGet(failure == null ? 0 : 1);
             });
