@@ -46,12 +46,16 @@ public final class AvroAndJsonFuzzer {
     private static void use(Schema schema, String payload) {
         String json;
         try {
-            json = schema.decode(ByteBuffer.wrap(payload.getBytes(StandardCharsets.ISO_8859_1)));
+            ByteBuffer bytes = ByteBuffer.wrap(payload.getBytes(StandardCharsets.ISO_8859_1));
+            json = schema.decode(bytes.duplicate());
+            schema.typedReader().read(bytes);
         } catch (InvalidDataException refused) {
             json = payload;
         }
         try {
-            schema.validate(ByteBuffer.wrap(schema.encode(json, null)));
+            byte[] encoded = schema.encode(json, null);
+            schema.typedReader().read(ByteBuffer.wrap(encoded));
+            schema.validate(ByteBuffer.wrap(encoded));
         } catch (InvalidDataException refused) {
             Fuzz.check(refused.getMessage() != null, "a refusal has no reason");
         }
