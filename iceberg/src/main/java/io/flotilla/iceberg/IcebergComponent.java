@@ -54,7 +54,8 @@ final class IcebergComponent implements Component {
     IcebergComponent(BrokerCore core) {
         this.core = core;
         this.loop = core.scheduler().loop(0);
-        this.catalog = new CatalogClient(IcebergProperties.catalog(core.config().explicit()));
+        long maxMetadataBytes = core.memory().pool(Pool.ICEBERG).maxBytes() / HEAP_BYTES_PER_JSON_BYTE;
+        this.catalog = new CatalogClient(IcebergProperties.catalog(core.config().explicit()), maxMetadataBytes);
         this.threads = core.config().get(IcebergProperties.THREADS);
         this.exportPool = core.scheduler().pool("iceberg-export", threads);
         Committer.Context commits = new Committer.Context(
@@ -62,7 +63,7 @@ final class IcebergComponent implements Component {
                 core.scheduler().pool("iceberg-commit", COMMIT_THREADS_PER_EXPORT_THREAD * threads),
                 core.clock(),
                 core.config().get(IcebergProperties.COMMIT_INTERVAL_MS),
-                core.memory().pool(Pool.ICEBERG).maxBytes() / HEAP_BYTES_PER_JSON_BYTE,
+                maxMetadataBytes,
                 failure -> core.tables().explain(failure));
         this.leadership =
                 PeriodicTask.every(loop, Math.min(LEADERSHIP_POLL_MS, commits.intervalMs()), () -> topics.values()

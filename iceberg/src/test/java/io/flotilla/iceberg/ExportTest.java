@@ -18,6 +18,7 @@ import org.apache.iceberg.inmemory.InMemoryFileIO;
 import org.apache.iceberg.io.OutputFile;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -61,7 +62,14 @@ final class ExportTest {
         LOGGER.setLevel(Level.WARN);
         LOGGER.addAppender(WARNINGS);
         cluster = new TableCluster(
-                2, Map.of("log.cleaner.backoff.ms", "100", "iceberg.catalog.io-impl", Store.class.getName()));
+                2,
+                Map.of(
+                        "log.cleaner.backoff.ms",
+                        "100",
+                        "log.retention.check.interval.ms",
+                        "100",
+                        "iceberg.catalog.io-impl",
+                        Store.class.getName()));
     }
 
     @AfterAll
@@ -135,6 +143,25 @@ final class ExportTest {
         cluster.catalog.drop("flotilla.paused");
         cluster.awaitRows("flotilla.paused", 0, List.of(5L));
         assertThat(skipped("flotilla.paused")).isZero();
+    }
+
+    @Test
+    void reportsWhatRetentionDeletedBeforeTheFirstCommit() throws Exception {
+        cluster.catalog.setAway(true);
+        cluster.createTopic("brief", Map.of("iceberg.mode", "raw", "iceberg.hold.ms", "0", "retention.ms", "1"));
+        produce("brief", 0, 3);
+        TopicPartition partition = new TopicPartition("brief", 0);
+        TableCluster.await(() -> assertThat(cluster.admin
+                        .listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                        .partitionResult(partition)
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()
+                        .offset())
+                .isEqualTo(3));
+        cluster.catalog.setAway(false);
+        cluster.awaitRows("flotilla.brief", 0, List.of());
+        assertThat(skipped("flotilla.brief")).isEqualTo(3);
     }
 
     @Test

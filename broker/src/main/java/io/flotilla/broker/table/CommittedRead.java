@@ -25,6 +25,8 @@ final class CommittedRead {
     private final long logStart;
     private final long stableEnd;
     private final long from;
+    /** The first offset that the table needs; at most {@link #from}. */
+    private final long needed;
 
     private CommittedRead(Replica replica, Executor blocking, long offset, int maxBytes) {
         this.replica = replica;
@@ -33,6 +35,7 @@ final class CommittedRead {
         this.logStart = replica.logStartOffset();
         this.stableEnd = replica.lastStableOffset();
         this.from = Math.max(offset, logStart);
+        this.needed = offset < 0 ? Math.min(from, replica.tableHold().firstHeldOffset()) : offset;
     }
 
     /** Any thread. */
@@ -70,9 +73,9 @@ final class CommittedRead {
                     .exceptionally(failure -> {
                         throw unreadable("the object store of tiered storage failed");
                     })
-                    .thenCompose(done -> start(replica, blocking, from, maxBytes));
+                    .thenCompose(done -> start(replica, blocking, needed, maxBytes));
         } else if (result instanceof ReadResult.OutOfRange && replica.logStartOffset() > from) {
-            return start(replica, blocking, from, maxBytes);
+            return start(replica, blocking, needed, maxBytes);
         } else if (result instanceof ReadResult.Damaged damaged) {
             replica.damaged(damaged.damage());
             throw unreadable("a corrupt batch awaits repair");
@@ -129,6 +132,7 @@ final class CommittedRead {
         return new CommittedRecords(
                 from,
                 next,
+                from - needed,
                 fetched,
                 Math.max(MIN_BATCH_LIMIT, replica.config().decompression().batchBytes()));
     }

@@ -16,10 +16,12 @@ import java.util.function.Consumer;
  * because of markers, aborts and compaction.
  *
  * @param startOffset above the requested offset if the log starts later
+ * @param skippedOffsets how many offsets the log deleted although the table needed them
  * @param fetched whole batches on the heap, which need no release
  * @param maxBatchBytes the limit for decompressing one batch
  */
-public record CommittedRecords(long startOffset, long nextOffset, FetchResponse.Partition fetched, int maxBatchBytes) {
+public record CommittedRecords(
+        long startOffset, long nextOffset, long skippedOffsets, FetchResponse.Partition fetched, int maxBatchBytes) {
     public long logStartOffset() {
         return fetched.logStartOffset();
     }

@@ -9,7 +9,7 @@ public interface TableHost {
     /**
      * Reads as a {@code read_committed} consumer does, tiered records included, and slows down while the disk is busy.
      *
-     * @param offset below the log start, the read starts at the log start; at or past the last stable offset, it returns nothing
+     * @param offset -1 for a new table. Below the log start, the read starts at the log start; at or past the last stable offset, it returns nothing
      * @param maxBytes of stored batches; the first may be larger
      * @return fails with an {@link io.flotilla.broker.request.ApiException} if this broker does not lead, or the disk or store fails
      */

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 public record TableStatus(
         String table,
         long lagRecords,
-        long lastCommitMs,
         long caughtUpMs,
         long skippedOffsets,
         long lastGapMs,

@@ -116,7 +116,7 @@ class TablesTest {
         assertThat(tables.describe("").get(0).problem()).contains("has no catalog");
 
         long now = cluster.loop.millis();
-        tables.report(ID, new TableStatus("flotilla.topic", 5, now, now, 3, now, null));
+        tables.report(ID, new TableStatus("flotilla.topic", 5, now, 3, now, null));
         assertThat(tables.describe("topic").get(0).problem()).isEmpty();
         cluster.loop.shiftClock(900_000);
         assertThat(tables.describe("topic").get(0).problem()).contains("for 15 minutes");

@@ -37,16 +37,26 @@ public final class CatalogClient implements Tables, AutoCloseable {
 
     private final Map<String, String> properties = new HashMap<>(DEFAULTS);
     private final AtomicReference<@Nullable RESTCatalog> connected = new AtomicReference<>();
+    private final MetadataLimiter limiter;
 
-    /** @param properties those of Iceberg's client, such as {@code uri} */
-    public CatalogClient(Map<String, String> properties) {
+    /**
+     * Creates a client without connecting.
+     *
+     * @param properties those of Iceberg's client, such as {@code uri}
+     * @param maxMetadataBytes how much of the tables' JSON it parses at once
+     */
+    public CatalogClient(Map<String, String> properties, long maxMetadataBytes) {
+        this.limiter = new MetadataLimiter(maxMetadataBytes);
         this.properties.putAll(properties);
     }
 
     /** Returns the current state of the table {@code namespace.name}, in an object that is the caller's own. */
     public Table load(String table) {
         try {
-            return catalog().loadTable(TableIdentifier.parse(table));
+            RESTCatalog catalog = catalog();
+            Table loaded = limiter.call(table, () -> catalog.loadTable(TableIdentifier.parse(table)));
+            limiter.setSize(table, TableVersion.metadataBytes(loaded));
+            return loaded;
         } catch (NotAuthorizedException e) {
             // Iceberg's client stops refreshing its token after an outage of the issuer. A new client logs in again.
             close();
@@ -62,7 +72,7 @@ public final class CatalogClient implements Tables, AutoCloseable {
         } catch (NoSuchTableException | NoSuchNamespaceException e) {
             table = create(TableIdentifier.parse(name), initial);
         }
-        return new TableVersion(table, StoredProgress.read(table));
+        return new TableVersion(name, table, StoredProgress.read(table), limiter);
     }
 
     private Table create(TableIdentifier name, Progress initial) {

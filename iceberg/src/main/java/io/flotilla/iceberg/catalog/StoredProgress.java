@@ -17,7 +17,7 @@ import org.apache.iceberg.util.SnapshotUtil;
  */
 public final class StoredProgress {
     private static final String TOPIC_ID = "flotilla.topic-id";
-    private static final String OFFSETS = "flotilla.offsets";
+    static final String OFFSETS = "flotilla.offsets";
     private static final String SKIPPED_OFFSETS = "flotilla.skipped-offsets";
     private static final String LAST_GAP_MS = "flotilla.last-gap-ms";
 

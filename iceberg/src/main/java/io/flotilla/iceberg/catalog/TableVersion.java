@@ -13,7 +13,6 @@ import org.apache.iceberg.BaseTransaction;
 import org.apache.iceberg.ContentFileParser;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.HasTableOperations;
-import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.exceptions.CommitFailedException;
@@ -21,20 +20,34 @@ import org.apache.iceberg.util.JsonUtil;
 import org.apache.iceberg.util.ThreadPools;
 
 /** A loaded table that nothing refreshes, so a commit builds on exactly the snapshot whose progress was read. */
-record TableVersion(Table table, Progress progress) implements Tables.Version {
+record TableVersion(String name, Table table, Progress progress, MetadataLimiter limiter) implements Tables.Version {
+    /** The JSON of one snapshot, without its offsets. */
+    private static final long SNAPSHOT_BYTES = 1_000;
+
     @Override
     public UUID tableId() {
         return table.uuid();
     }
 
     @Override
-    public long committedMs() {
-        Snapshot current = table.currentSnapshot();
-        return current == null ? -1 : current.timestampMillis();
+    public long metadataBytes() {
+        return metadataBytes(table);
+    }
+
+    static long metadataBytes(Table table) {
+        return snapshotCount(table)
+                * (SNAPSHOT_BYTES
+                        + table.properties()
+                                .getOrDefault(StoredProgress.OFFSETS, "")
+                                .length());
     }
 
     @Override
     public int snapshotCount() {
+        return snapshotCount(table);
+    }
+
+    private static int snapshotCount(Table table) {
         return ((HasTableOperations) table).operations().current().snapshots().size();
     }
 
@@ -49,6 +62,10 @@ record TableVersion(Table table, Progress progress) implements Tables.Version {
         TableMetadata updated = TableMetadata.buildFrom(appended)
                 .setProperties(StoredProgress.properties(next, appended.lastSequenceNumber()))
                 .build();
+        return limiter.call(name, () -> commit(draft, updated));
+    }
+
+    private static boolean commit(BaseTransaction draft, TableMetadata updated) {
         try {
             // Not commitTransaction(): after a conflict it would append the files to whatever the table has become.
             draft.underlyingOps().commit(draft.startMetadata(), updated);

@@ -51,8 +51,8 @@ public final class Committer {
      * What all committers of a broker share.
      *
      * @param executor runs the calls that block
-     * @param maxMetadataBytes a table with more commits rarely, so that a lack of upkeep does not soon fill the heap
-     * @param explain words a failure for an operator, without secrets
+     * @param maxMetadataBytes above this size of its metadata, a table gets fewer commits, so that it grows more slowly
+     * @param explain describes a failure for an operator, without secrets
      */
     public record Context(
             Tables tables,
@@ -76,7 +76,6 @@ public final class Committer {
     // Only for the status: every decision reads the table again.
     private Progress known;
     private long lag = -1;
-    private long committedMs = -1;
     private long caughtUpMs = -1;
     private @Nullable String problem;
 
@@ -97,8 +96,7 @@ public final class Committer {
 
     /** Call between steps. */
     public TableStatus status() {
-        return new TableStatus(
-                target.table(), lag, committedMs, caughtUpMs, known.skippedOffsets(), known.lastGapMs(), problem);
+        return new TableStatus(target.table(), lag, caughtUpMs, known.skippedOffsets(), known.lastGapMs(), problem);
     }
 
     /** Starts no further commit. One that has begun may still succeed. */
@@ -125,7 +123,6 @@ public final class Committer {
                     + " Set iceberg.table to another name, or drop the table");
         }
         known = table.progress();
-        committedMs = table.committedMs();
         return table;
     }
 
@@ -186,7 +183,7 @@ public final class Committer {
             return advanced && ended.wasCutShort() ? MIN_POLL_MS : retryMs;
         }
         long intervalMs = context.intervalMs();
-        if (ended.metadataBytes() > context.maxMetadataBytes()) {
+        if (ended.metadataBytes > context.maxMetadataBytes()) {
             intervalMs = Math.max(intervalMs, MINUTES.toMillis(SLOW_INTERVAL_MINUTES));
             setProblem("The table has " + ended.snapshotCount + " snapshots, so it gets rows only every "
                     + SLOW_INTERVAL_MINUTES + " minutes. Expire its snapshots");
@@ -236,7 +233,6 @@ public final class Committer {
             if (!table.append(files, next)) {
                 return Optional.empty();
             }
-            committedMs = nowMs;
             ranges.stream().filter(range -> range.skipped() > 0).forEach(this::logGap);
         }
         return Optional.of(next);

@@ -16,13 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What a committer collects from the leaders for one commit. Not thread-safe. */
 final class Round {
-    private static final long SNAPSHOT_BYTES = 1_000;
-    private static final long OFFSET_BYTES = 10;
-
     final UUID tableId;
     final Progress start;
     final long startedNanos;
     final int snapshotCount;
+    final long metadataBytes;
 
     private final int partitions;
 
@@ -40,6 +38,7 @@ final class Round {
         this.start = table.progress();
         this.startedNanos = startedNanos;
         this.snapshotCount = table.snapshotCount();
+        this.metadataBytes = table.metadataBytes();
         this.partitions = brokers.partitions();
         for (int partition = 0; partition < partitions; partition++) {
             var leader = brokers.leader(partition);
@@ -90,11 +89,6 @@ final class Round {
         return exports.keySet().stream()
                 .flatMap(List::stream)
                 .anyMatch(range -> range.from() < range.to() && range.to() < range.stableOffset());
-    }
-
-    /** About how large the table's metadata is as JSON. Each snapshot lists all partitions' offsets. */
-    long metadataBytes() {
-        return snapshotCount * (SNAPSHOT_BYTES + OFFSET_BYTES * partitions);
     }
 
     boolean coversAllPartitions() {

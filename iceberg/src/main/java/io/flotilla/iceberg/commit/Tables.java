@@ -17,8 +17,8 @@ public interface Tables {
 
         Progress progress();
 
-        /** When the current snapshot was committed, since the epoch; -1 without one. */
-        long committedMs();
+        /** About how large the table's metadata is as JSON. */
+        long metadataBytes();
 
         int snapshotCount();
 

@@ -11,8 +11,6 @@ import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.table.CommittedRecords;
 import io.flotilla.iceberg.catalog.CatalogClient;
-import io.flotilla.iceberg.progress.Progress;
-import io.flotilla.iceberg.rows.TableLayout;
 import io.flotilla.iceberg.rows.TableWriter;
 import io.flotilla.wire.message.ExportTableResponse.Export;
 import io.flotilla.wire.message.ExportTableResponse.File;
@@ -116,8 +114,7 @@ public final class Exporter {
                 .sorted(Comparator.comparingLong(cursor -> cursor.end - cursor.next))
                 .toList();
         long deadline = core.clock().nanoTime() + MAX_JOB_NANOS;
-        // Each gets an equal share of the time that is left. Those that need least go first, and leave theirs to the
-        // others.
+        // Each gets an equal share of the remaining time. The shortest go first, and leave their rest to the others.
         for (int i = 0; i < behind.size(); i++) {
             long now = core.clock().nanoTime();
             behind.get(i).copyUntil(now + (deadline - now) / (behind.size() - i));
@@ -149,7 +146,6 @@ public final class Exporter {
             if (!table.uuid().equals(job.tableId())) {
                 throw new IllegalStateException("The table was dropped during an export");
             }
-            TableLayout.check(table);
             MemoryPool pool = core.memory().pool(Pool.ICEBERG);
             long share = pool.limitBytes() / core.config().get(IcebergProperties.THREADS);
             long bytes = Math.max(MIN_MEMORY_BYTES, Math.min(MAX_MEMORY_BYTES, share));
@@ -195,9 +191,7 @@ public final class Exporter {
                 if (records == null) {
                     return;
                 }
-                if (next != Progress.LOG_START) {
-                    skipped += records.startOffset() - next;
-                }
+                skipped += records.skippedOffsets();
                 next = records.nextOffset();
                 records.forEach(this::write);
             }

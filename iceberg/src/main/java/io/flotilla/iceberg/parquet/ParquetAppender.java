@@ -65,7 +65,7 @@ public final class ParquetAppender implements FileAppender<StructLike> {
         ParquetProperties.Builder builder = ParquetProperties.builder()
                 .withPageSize(pageBytes)
                 .withDictionaryPageSize(pageBytes)
-                .withMinRowCountForPageSizeCheck(10)
+                .withMinRowCountForPageSizeCheck(1)
                 .withSizeStatisticsEnabled(false);
         uniqueColumns.forEach(column -> builder.withDictionaryEncoding(column, false));
         this.properties = builder.build();

@@ -15,7 +15,7 @@ import java.util.UUID;
  * @param lastGapMs when the table last skipped any, since the epoch; -1 if never
  */
 public record Progress(UUID topicId, List<Long> offsets, long skippedOffsets, long lastGapMs) {
-    /** The offset of a partition before its first export. What the log deleted until then is not a gap. */
+    /** The offset of a partition before its first export. */
     public static final long LOG_START = -1;
 
     public Progress {

@@ -43,6 +43,8 @@ final class RollingFiles {
 
     private @Nullable OpenFile open;
     private long uncheckedBytes;
+    /** Of the open file. */
+    private long largestRowBytes;
 
     RollingFiles(Table table, long memoryBytes) {
         this.table = table;
@@ -60,14 +62,21 @@ final class RollingFiles {
     void write(Destination destination, Row row) throws IOException {
         if (open == null) {
             open = create(destination);
+            largestRowBytes = 0;
         }
         ParquetAppender appender = open.appender();
         appender.add(row);
-        uncheckedBytes += Row.heapBytes(row);
+        long rowBytes = Row.heapBytes(row);
+        largestRowBytes = Math.max(largestRowBytes, rowBytes);
+        uncheckedBytes += rowBytes;
         if (uncheckedBytes >= memoryBytes / SIZE_CHECKS_PER_ROW_GROUP) {
             uncheckedBytes = 0;
             appender.flushIfFull();
-            if (appender.length() >= targetBytes || appender.rowGroups() == MAX_ROW_GROUPS) {
+            // Until the file ends, Parquet keeps each row group's lowest and highest values whole.
+            long statisticsBytes = 2 * largestRowBytes * appender.rowGroups();
+            if (appender.length() >= targetBytes
+                    || appender.rowGroups() == MAX_ROW_GROUPS
+                    || statisticsBytes > memoryBytes / 2) {
                 endFile();
             }
         }

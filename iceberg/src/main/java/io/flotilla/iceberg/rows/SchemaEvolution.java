@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.exceptions.BadRequestException;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.types.Type;
@@ -72,6 +73,9 @@ final class SchemaEvolution {
                 update.commit();
             } catch (CommitFailedException e) {
                 conflict = e;
+            } catch (IllegalArgumentException | ValidationException | BadRequestException e) {
+                // A retry would fail too. The message stays out of the rows, since a catalog may quote credentials.
+                return "the catalog refuses the new columns";
             }
             // Also after success: some catalogs report it to both of two competing commits.
             table.refresh();

@@ -36,6 +36,7 @@ public final class TableLayout {
     static final String ERROR = "_error";
     static final String PARTITION = KAFKA + ".partition";
     static final String OFFSET = KAFKA + ".offset";
+    private static final String TIMESTAMP = KAFKA + ".timestamp";
     private static final String DAY = "_day";
 
     // Positions in the struct _kafka.
@@ -91,13 +92,24 @@ public final class TableLayout {
 
     /** The partitioning of a new table. */
     public static PartitionSpec spec() {
-        return PartitionSpec.builderFor(SCHEMA).day(KAFKA + ".timestamp", DAY).build();
+        return PartitionSpec.builderFor(SCHEMA).day(TIMESTAMP, DAY).build();
     }
 
     /** The properties of a new table. */
     public static Map<String, String> properties() {
+        // Iceberg keeps statistics for only 100 columns unless told otherwise, and nested ones come last.
+        String metrics = TableProperties.METRICS_MODE_COLUMN_CONF_PREFIX;
         return Map.of(
-                TableProperties.FORMAT_VERSION, "2", TableProperties.METRICS_MODE_COLUMN_CONF_PREFIX + VALUE, "counts");
+                TableProperties.FORMAT_VERSION,
+                "2",
+                metrics + PARTITION,
+                "full",
+                metrics + OFFSET,
+                "full",
+                metrics + TIMESTAMP,
+                "full",
+                metrics + VALUE,
+                "counts");
     }
 
     /** Returns the table's layout, or throws {@link IllegalStateException} with advice if records do not fit the table. */
@@ -154,12 +166,8 @@ public final class TableLayout {
         return metadata(row).get(OFFSET_AT, Long.class);
     }
 
-    boolean hasError(StructLike row) {
-        return row.get(errorAt, Object.class) != null;
-    }
-
     boolean isDecoded(StructLike row) {
-        return !hasError(row) && metadata(row).get(SCHEMA_ID_AT, Object.class) != null;
+        return row.get(errorAt, Object.class) == null && metadata(row).get(SCHEMA_ID_AT, Object.class) != null;
     }
 
     /** Returns what a row holds of its record without the help of a schema. */

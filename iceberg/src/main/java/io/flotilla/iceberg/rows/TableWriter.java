@@ -46,7 +46,6 @@ public final class TableWriter implements AutoCloseable {
 
     private @Nullable Destination current;
     private long waitingBytes;
-    private long errorRows;
 
     /**
      * Creates a writer, which opens no file before its first record.
@@ -74,17 +73,11 @@ public final class TableWriter implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        errorRows += layout.hasError(row) ? 1 : 0;
     }
 
     /** About how many files {@link #finish} would return now. Each stays in memory, so the caller should finish at a few hundred. */
     public int fileCount() {
         return files.count() + waiting.size();
-    }
-
-    /** How many rows so far have an error text. */
-    public long errorRows() {
-        return errorRows;
     }
 
     /** Stores all rows and returns their files, which now belong to the caller. Call it once. */

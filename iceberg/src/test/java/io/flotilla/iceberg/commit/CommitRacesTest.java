@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.iceberg.catalog.CatalogClient;
 import io.flotilla.iceberg.catalog.CatalogServer;
+import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.progress.Target;
 import io.flotilla.iceberg.rows.TableLayout;
 import io.flotilla.wire.message.ExportTableRequest;
@@ -37,7 +38,7 @@ final class CommitRacesTest {
     private final CatalogServer server = new CatalogServer();
 
     @AutoClose
-    private final CatalogClient client = new CatalogClient(server.clientProperties());
+    private final CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE);
 
     private UUID topicId = new UUID(1, 1);
     private long maxMetadataBytes = Long.MAX_VALUE;
@@ -160,6 +161,26 @@ final class CommitRacesTest {
         assertThat(committer.step()).isCompletedWithValue(1_000L);
         assertThat(committer.status().problem()).isNull();
         assertThat(table().snapshots()).as("an idle round commits nothing").hasSize(1);
+    }
+
+    @Test
+    void largeMetadataIsParsedByOneThreadAtATime() throws InterruptedException {
+        try (CatalogClient limited = new CatalogClient(server.clientProperties(), 1_500)) {
+            Tables.Version version = limited.open(TABLE, Progress.initial(topicId, 1));
+            Thread loader = new Thread(() -> limited.load(TABLE));
+            CompletableFuture<Boolean> waited = new CompletableFuture<>();
+            server.interceptNextCommit(commit -> {
+                loader.start();
+                while (loader.isAlive() && loader.getState() != Thread.State.WAITING) {
+                    Thread.onSpinWait();
+                }
+                waited.complete(loader.isAlive());
+                return commit.get();
+            });
+            assertThat(version.append(List.of(), version.progress())).isTrue();
+            loader.join();
+            assertThat(waited).isCompletedWithValue(true);
+        }
     }
 
     private void assertStops(String cause) throws IOException {

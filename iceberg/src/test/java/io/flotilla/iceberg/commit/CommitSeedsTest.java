@@ -210,8 +210,8 @@ final class CommitSeedsTest {
             }
 
             @Override
-            public long committedMs() {
-                return -1;
+            public long metadataBytes() {
+                return 0;
             }
 
             @Override

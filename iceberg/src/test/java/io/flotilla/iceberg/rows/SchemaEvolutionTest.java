@@ -9,6 +9,7 @@ import io.flotilla.schemas.model.SchemaType;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.iceberg.expressions.Expressions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -103,6 +104,17 @@ class SchemaEvolutionTest {
                 "{'c0':2,'c1':3}");
         assertThat(table.values())
                 .containsExactly("1", "2 +bytes field c1: the table would have more than 2000 columns");
+    }
+
+    @Test
+    void aRefusedColumnLosesNoRow() throws Exception {
+        table.load()
+                .updateSpec()
+                .addField("hour", Expressions.hour("_kafka.timestamp"))
+                .commit();
+        table.add(integers("a"), "{'a':1}");
+        table.add(integers("a", "hour"), "{'a':2,'hour':3}");
+        assertThat(table.values()).containsExactly("1", "2 +bytes field hour: the catalog refuses the new columns");
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.iceberg.parquet.ParquetAppender;
 import io.flotilla.schemas.model.SchemaId;
+import io.flotilla.schemas.model.SchemaType;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -15,6 +16,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileMetadata;
@@ -74,6 +76,42 @@ class TableFilesTest {
                 .allMatch(file -> file.splitOffsets().size() > 1);
         addRandomValues(600, 3);
         assertThat(table.commit(null, 200_000)).hasSizeBetween(6, 30);
+    }
+
+    @Test
+    void largeRecordsGetFewRowGroupsPerFile() {
+        Random random = new Random(1);
+        for (int i = 0; i < 20; i++) {
+            byte[] value = new byte[60_000];
+            random.nextBytes(value);
+            table.add(NOON, value);
+        }
+        assertThat(table.commit(null, 200_000))
+                .as("each row group keeps two values in the heap")
+                .allMatch(file -> file.splitOffsets().size() == 1);
+    }
+
+    @Test
+    void aWideTableKeepsTheStatisticsOfPositionAndTime() throws Exception {
+        String properties =
+                IntStream.range(0, 120).mapToObj(i -> "'c" + i + "':{}").collect(Collectors.joining(","));
+        table.add(table.register(SchemaType.JSON, "{'properties':{" + properties + "}}"), "{}");
+        DataFile file = table.commit(table, MEMORY).get(0);
+        assertThat(file.lowerBounds().keySet())
+                .map(table.load().schema()::findColumnName)
+                .contains("_kafka.partition", "_kafka.offset", "_kafka.timestamp");
+    }
+
+    @Test
+    void statisticsCountTheNullsOfAnAbsentStruct() throws Exception {
+        SchemaId id = table.avro(
+                "{'name':'after','type':['null',{'type':'record','name':'V','fields':[{'name':'price','type':'double'}]}]}");
+        table.add(id, "{'after':{'price':1.5}}");
+        table.add(id, "{'after':null}");
+        DataFile file = table.commit(table, MEMORY).get(0);
+        int price = table.load().schema().findField("after.price").fieldId();
+        assertThat(file.nullValueCounts()).containsEntry(price, 1L);
+        assertThat(file.valueCounts()).containsEntry(price, 2L);
     }
 
     @Test

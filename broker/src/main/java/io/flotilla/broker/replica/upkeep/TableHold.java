@@ -33,6 +33,7 @@ public final class TableHold {
     private final Wait compaction = new Wait("compaction");
     private IcebergTopic settings;
     private long exportedOffset = UNKNOWN;
+    private long firstHeldOffset = Long.MAX_VALUE;
 
     public TableHold(String name, PartitionLog log, Clock clock, IcebergTopic settings) {
         this.name = name;
@@ -53,11 +54,25 @@ public final class TableHold {
     /** The table has the records below this offset. It falls when a user rolls the table back. */
     public void exported(long nextOffset) {
         exportedOffset = nextOffset;
+        if (nextOffset != UNKNOWN) {
+            firstHeldOffset = Long.MAX_VALUE;
+        }
+    }
+
+    /** The log start when retention began to wait for a table without progress, where that table's gap begins; else {@link Long#MAX_VALUE}. */
+    public long firstHeldOffset() {
+        return firstHeldOffset;
     }
 
     /** Returns how far retention may move the log start toward an offset. The records below that offset start to wait. */
     public long limitRetention(long dueOffset) {
-        return settings.isOn() ? retention.limit(dueOffset) : dueOffset;
+        if (!settings.isOn()) {
+            return dueOffset;
+        }
+        if (exportedOffset == UNKNOWN && dueOffset > log.logStartOffset()) {
+            firstHeldOffset = Math.min(firstHeldOffset, log.logStartOffset());
+        }
+        return retention.limit(dueOffset);
     }
 
     /** Returns the offset from which compaction must leave the log alone. The closed segments start to wait. */
