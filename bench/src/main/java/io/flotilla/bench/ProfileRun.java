@@ -54,7 +54,6 @@ final class ProfileRun {
                 session.progress("profile (%s) of %s under %s", event.option(), system.option(), workload.option());
                 profiler.start(pids, event);
             };
-            session.resetMachine(workload);
             measurement.warmUp(session.target(cluster));
             Map<String, Double> figures = measurement.measure(session.target(cluster, begin));
             Map<String, Long> stacks = profiler.stop(pids);

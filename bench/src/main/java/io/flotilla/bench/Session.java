@@ -115,6 +115,12 @@ final class Session implements AutoCloseable {
 
     /** Starts the kind of cluster that a workload needs. */
     BenchCluster start(SystemUnderTest system, Workload.Cluster kind) throws IOException {
+        if (!smoke
+                && (kind == Workload.Cluster.WARM
+                        || kind == Workload.Cluster.SHARED
+                        || kind == Workload.Cluster.SECURED)) {
+            programs.fillMemory();
+        }
         return switch (kind) {
             case WARM, SHARED -> start(system, programs, heap, QUICK_DELETION, false);
             case MODELLED -> start(system, programs.secured(false), heap, QUICK_DELETION, true);
@@ -132,14 +138,6 @@ final class Session implements AutoCloseable {
         BenchCluster cluster = BenchCluster.start(system, programs, heap, properties, modelled);
         cluster.createAcls(isOther ? otherAcls : 0);
         return cluster;
-    }
-
-    /** Gives a measurement the same machine whatever ran before it: no unwritten pages, and no free memory if it writes records. */
-    void resetMachine(Workload workload) throws IOException {
-        programs.syncDisk();
-        if (!smoke && workload.cluster() != Workload.Cluster.EMPTY && workload.cluster() != Workload.Cluster.LARGE) {
-            programs.fillMemory();
-        }
     }
 
     Target target(BenchCluster cluster) {

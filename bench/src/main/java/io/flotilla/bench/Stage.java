@@ -88,7 +88,7 @@ final class Stage implements AutoCloseable {
 
     private void measure(Workload workload, Turn turn, BenchCluster cluster, Measurement measurement)
             throws IOException {
-        session.resetMachine(workload);
+        session.programs().syncDisk();
         Step step = step("round " + turn.round(), turn.system(), workload);
         List<Long> waiting = clusters.values().stream()
                 .filter(other -> other.system() != turn.system())
