@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The memory for entries that the followers on one disk have received and not yet made durable. It exceeds its limit by one append at
- * most, so a batch of any size gets through.
+ * The memory for entries that the followers on one disk have received and not yet made durable. So that a batch of any size gets
+ * through, it may exceed its limit by one bulk append and one other.
  *
  * <p>An acknowledgement invites the leader to send more. So as the memory fills, followers first wait here for a turn to acknowledge,
  * and only later drop entries ({@link FollowerPace}). Thread-safe; takes no lock while nobody waits.
@@ -36,6 +36,10 @@ public final class IntakeBudget {
             this.waitMark = waitMark;
             this.dropMark = dropMark;
         }
+
+        private boolean isBulk() {
+            return this == COMMIT || this == CATCH_UP;
+        }
     }
 
     /** A follower that waits for its turn. */
@@ -51,6 +55,12 @@ public final class IntakeBudget {
     private final LongConsumer onUse;
     private final LongConsumer onWait;
     private final AtomicLong usedBytes = new AtomicLong();
+
+    /**
+     * The part of {@link #usedBytes} that one large bulk append took beyond the highest bulk mark. The memory above that mark belongs to
+     * the other priorities, so this part does not count against them.
+     */
+    private final AtomicLong overdraftBytes = new AtomicLong();
 
     /** One for each priority, in their order. */
     private final List<Line> lines =
@@ -73,8 +83,11 @@ public final class IntakeBudget {
     /** Takes memory for an append, or returns false. */
     boolean tryAcquire(Priority priority, int bytes) {
         long below = Math.max(bytesAt(priority.waitMark), bytesAt(priority.dropMark) - bytes);
-        for (long used = usedBytes.get(); used < below; used = usedBytes.get()) {
+        for (long used = usedBytes.get(); used - ignoredBytes(priority) < below; used = usedBytes.get()) {
             if (usedBytes.compareAndSet(used, used + bytes)) {
+                if (priority.isBulk()) {
+                    overdraftBytes.accumulateAndGet(aboveBulkMark(used + bytes), Math::max);
+                }
                 onUse.accept(bytes);
                 return true;
             }
@@ -84,6 +97,9 @@ public final class IntakeBudget {
 
     void release(long bytes) {
         usedBytes.addAndGet(-bytes);
+        if (overdraftBytes.get() > 0) {
+            overdraftBytes.updateAndGet(overdraft -> Math.min(overdraft, aboveBulkMark(usedBytes.get())));
+        }
         onUse.accept(-bytes);
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).occupied) {
@@ -144,8 +160,16 @@ public final class IntakeBudget {
 
     private boolean isBelowWaitMark(Priority priority) {
         // The large turns of bulk writers must not hold up those who take little.
-        long invited = priority.waitMark < priority.dropMark ? reservedBytes : 0;
-        return usedBytes.get() + invited < bytesAt(priority.waitMark);
+        long invited = priority.isBulk() ? reservedBytes : 0;
+        return usedBytes.get() + invited - ignoredBytes(priority) < bytesAt(priority.waitMark);
+    }
+
+    private long ignoredBytes(Priority priority) {
+        return priority.isBulk() ? 0 : overdraftBytes.get();
+    }
+
+    private long aboveBulkMark(long bytes) {
+        return Math.max(0, bytes - bytesAt(Priority.COMMIT.dropMark));
     }
 
     private long bytesAt(int mark) {

@@ -15,7 +15,7 @@ class CatchingUpTest extends ThreeBrokers {
     private static final int NEARLY_ALL = (1 << 30) - 1_000;
 
     private void fillBudget(int node) {
-        cluster.node(node).budget.tryAcquire(IntakeBudget.Priority.COMMIT, NEARLY_ALL);
+        cluster.node(node).budget.tryAcquire(IntakeBudget.Priority.LIGHT, NEARLY_ALL);
     }
 
     @Test
