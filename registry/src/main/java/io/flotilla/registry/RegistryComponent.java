@@ -155,7 +155,7 @@ final class RegistryComponent implements Component {
     }
 
     @Override
-    public List<Object> services() {
+    public List<Object> sharedServices() {
         return List.of(stored);
     }
 

@@ -48,7 +48,7 @@ public interface BrokerCore {
     /** Reads records and takes reports for Iceberg tables. */
     TableHost tables();
 
-    /** Returns what another module {@linkplain Component#services offers}; empty while that is off. From {@link Component#start} on. */
+    /** Returns what another module {@linkplain Component#sharedServices offers}; empty while that is off. From {@link Component#start} on. */
     <T> Optional<T> service(Class<T> type);
 
     /** How one of this broker's listeners for clients authenticates them. From {@link Component#start} on. */

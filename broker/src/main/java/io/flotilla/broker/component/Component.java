@@ -41,7 +41,7 @@ public interface Component {
     }
 
     /** What other modules may find through {@link BrokerCore#service}. Any thread. */
-    default List<Object> services() {
+    default List<Object> sharedServices() {
         return List.of();
     }
 

@@ -56,8 +56,10 @@ public final class Components implements Component {
     }
 
     @Override
-    public List<Object> services() {
-        return all.stream().flatMap(component -> component.services().stream()).toList();
+    public List<Object> sharedServices() {
+        return all.stream()
+                .flatMap(component -> component.sharedServices().stream())
+                .toList();
     }
 
     /** The checker of the first component that has one. */

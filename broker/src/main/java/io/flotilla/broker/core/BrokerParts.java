@@ -340,8 +340,8 @@ public final class BrokerParts {
         return components.recordChecker();
     }
 
-    List<Object> services() {
-        return components.services();
+    List<Object> sharedServices() {
+        return components.sharedServices();
     }
 
     /** See {@link Component#newSchemaMerge}. */
