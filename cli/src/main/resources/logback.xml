@@ -11,6 +11,10 @@
   <!-- These would print the Iceberg catalog's credentials, so they have no appender at any level. -->
   <logger name="org.apache.hc.client5.http.wire" level="OFF" additivity="false"/>
   <logger name="org.apache.hc.client5.http.headers" level="OFF" additivity="false"/>
+  <!-- These print a refused login's response, which may quote the credentials. -->
+  <logger name="org.apache.iceberg.rest.ErrorHandlers" level="OFF" additivity="false"/>
+  <logger name="org.apache.iceberg.rest.auth.OAuth2Util" level="OFF" additivity="false"/>
+  <logger name="org.apache.iceberg.util.Tasks" level="OFF" additivity="false"/>
   <!-- These log several lines for each file and commit. A delayed table logs its own cause. -->
   <logger name="org.apache.iceberg" level="ERROR"/>
   <logger name="org.apache.hc" level="WARN"/>

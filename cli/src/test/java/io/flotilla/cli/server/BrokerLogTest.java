@@ -73,9 +73,7 @@ class BrokerLogTest {
 
     @Test
     void theDefaultLogOnStandardErrorEscapesToo() throws JoranException {
-        JoranConfigurator configurator = new JoranConfigurator();
-        configurator.setContext(context);
-        configurator.doConfigure(BrokerLog.class.getResource("/logback.xml"));
+        readDefaults();
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         var console = (OutputStreamAppender<ILoggingEvent>) root.getAppender("console");
 
@@ -121,6 +119,30 @@ class BrokerLogTest {
         assertThat(BrokerSettings.printable(
                         "sasl.oauthbearer.jwks.endpoint.url", "https://ann:hunter2@example.com/keys?token=hunter2"))
                 .isEqualTo("https://[hidden]@example.com/keys?[hidden]");
+    }
+
+    @Test
+    void noLevelShowsWhatMayQuoteTheCatalogsCredentials() throws JoranException {
+        readDefaults();
+        Path file = dir.resolve("broker.log");
+        logger(Map.of("logging.file", file.toString())).warn("visible");
+        for (String name : List.of(
+                "org.apache.hc.client5.http.wire",
+                "org.apache.hc.client5.http.headers",
+                "org.apache.iceberg.rest.ErrorHandlers",
+                "org.apache.iceberg.rest.auth.OAuth2Util",
+                "org.apache.iceberg.util.Tasks")) {
+            context.getLogger(name).setLevel(Level.TRACE);
+            context.getLogger(name).warn("hunter2");
+        }
+
+        assertThat(file).content().contains("visible").doesNotContain("hunter2");
+    }
+
+    private void readDefaults() throws JoranException {
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        configurator.doConfigure(BrokerLog.class.getResource("/logback.xml"));
     }
 
     private Logger logger(Map<String, String> settings) {
