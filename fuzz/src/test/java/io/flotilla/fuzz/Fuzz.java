@@ -21,6 +21,7 @@ public final class Fuzz {
             Map.entry("sasl", "io.flotilla.broker.security.authn.SaslFuzzer"),
             Map.entry("peers", "io.flotilla.broker.replica.PeerFrameFuzzer"),
             Map.entry("properties", "io.flotilla.broker.config.PropertiesFuzzer"),
+            Map.entry("table-offsets", "io.flotilla.iceberg.catalog.StoredProgressFuzzer"),
             Map.entry("rows", "io.flotilla.fuzz.RowFuzzer"));
 
     private Fuzz() {}

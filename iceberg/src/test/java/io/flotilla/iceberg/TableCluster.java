@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.client.admin.ClusterInspector;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.iceberg.catalog.CatalogServer;
 import io.flotilla.iceberg.rows.TableReader;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.Table;
@@ -40,6 +44,8 @@ public final class TableCluster implements AutoCloseable {
     public final Admin admin;
 
     private final List<Broker> brokers = new ArrayList<>();
+    private final List<BrokerConfig> configs = new ArrayList<>();
+    private final List<MemoryFileSystem> disks = new ArrayList<>();
     private final int[] ports;
 
     public TableCluster(int size, Map<String, String> more) throws IOException, StartException {
@@ -60,7 +66,9 @@ public final class TableCluster implements AutoCloseable {
             properties.put("iceberg.commit.interval.ms", "100");
             catalog.clientProperties().forEach((name, value) -> properties.put("iceberg.catalog." + name, value));
             properties.putAll(more);
-            brokers.add(Broker.start(BrokerConfig.of(properties), new MemoryFileSystem()));
+            configs.add(BrokerConfig.of(properties));
+            disks.add(new MemoryFileSystem());
+            brokers.add(Broker.start(configs.get(id), disks.get(id)));
         }
         brokers.forEach(broker -> assertThat(broker.ready()).succeedsWithin(LIMIT));
         admin = Admin.create(Map.of("bootstrap.servers", address(0)));
@@ -79,6 +87,38 @@ public final class TableCluster implements AutoCloseable {
 
     public String address(int broker) {
         return "127.0.0.1:" + ports[broker];
+    }
+
+    String registryUrl(int broker) {
+        return "http://" + address(brokers.size() + broker);
+    }
+
+    void stop(int broker) {
+        brokers.get(broker).shutdown();
+    }
+
+    /** Gives a stopped broker an empty disk. */
+    void replaceDisk(int broker) {
+        disks.set(broker, new MemoryFileSystem());
+    }
+
+    /** Starts a stopped broker, without waiting until it is ready. */
+    void start(int broker) throws StartException {
+        brokers.set(broker, Broker.start(configs.get(broker), disks.get(broker)));
+    }
+
+    /** Waits until the only table is delayed by a cause that contains the text, and returns the cause. */
+    String awaitProblem(String text) throws InterruptedException {
+        AtomicReference<String> problem = new AtomicReference<>();
+        try (KafkaClient client = KafkaClient.connect(address(0), 30_000)) {
+            await(() -> {
+                List<IcebergTable> tables = ClusterInspector.inspect(client).tables();
+                assertThat(tables).hasSize(1);
+                problem.set(tables.get(0).problem());
+                assertThat(problem.get()).contains(text);
+            });
+        }
+        return problem.get();
     }
 
     /** Creates a topic with one partition, on broker 0. */

@@ -2,6 +2,7 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +72,21 @@ class TableHoldTest {
         cluster.produce(cluster.awaitLeader(), Batches.keyed("key", "later"));
         assertThat(startAfter(30_000)).isEqualTo(7);
         assertThat(startAfter(45_000)).isEqualTo(8);
+    }
+
+    @Test
+    void tieredRecordsWaitForTheTableUntilTheBound() throws IOException {
+        TestTiering tiering = new TestTiering(cluster);
+        fill(Map.of("remote.storage.enable", "true", "retention.ms", "-1"));
+        tiering.tier();
+        assertThat(cluster.replica(cluster.awaitLeader()).log().localStartOffset())
+                .isEqualTo(7);
+
+        set(DELETE);
+        assertThat(startAfter(10_000)).isZero();
+        exported(3);
+        assertThat(startAfter(10_000)).isEqualTo(3);
+        assertThat(startAfter(70_000)).isEqualTo(8);
     }
 
     @Test

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -19,11 +20,13 @@ import java.util.function.Supplier;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.apache.iceberg.inmemory.InMemoryCatalog;
 import org.apache.iceberg.inmemory.InMemoryFileIO;
 import org.apache.iceberg.rest.CatalogHandlers;
 import org.apache.iceberg.rest.RESTCatalogProperties.SnapshotMode;
 import org.apache.iceberg.rest.RESTSerializers;
+import org.apache.iceberg.rest.RESTUtil;
 import org.apache.iceberg.rest.requests.CreateNamespaceRequest;
 import org.apache.iceberg.rest.requests.CreateTableRequest;
 import org.apache.iceberg.rest.requests.UpdateTableRequest;
@@ -40,6 +43,11 @@ public final class CatalogServer implements AutoCloseable {
     private final AtomicReference<Function<Supplier<Object>, Object>> nextCommit = new AtomicReference<>(Supplier::get);
     private final HttpServer server;
     private volatile boolean away;
+
+    /** Null if the server needs no login. */
+    private volatile Login login;
+
+    private record Login(String clientSecret, String token) {}
 
     public CatalogServer() throws IOException {
         // Otherwise each response waits 40 ms for an acknowledgement.
@@ -71,6 +79,11 @@ public final class CatalogServer implements AutoCloseable {
         this.away = away;
     }
 
+    /** From now on, requests need the token, which the server issues for the secret. Its refusals quote what the client sent. */
+    public void requireLogin(String clientSecret, String token) {
+        login = new Login(clientSecret, token);
+    }
+
     /** Passes the next commit to the function, which may apply it and returns the response. */
     public void interceptNextCommit(Function<Supplier<Object>, Object> interceptor) {
         nextCommit.set(interceptor);
@@ -80,12 +93,11 @@ public final class CatalogServer implements AutoCloseable {
         int status = 200;
         Object response;
         try {
-            response = route(
-                    exchange.getRequestURI().getPath().split("/", -1),
-                    exchange.getRequestBody().readAllBytes());
+            response = authenticateAndRoute(exchange);
         } catch (RuntimeException e) {
             String type = e.getClass().getSimpleName();
             status = switch (type) {
+                case "NotAuthorizedException" -> 401;
                 case "NoSuchTableException", "NoSuchNamespaceException" -> 404;
                 case "CommitFailedException", "AlreadyExistsException" -> 409;
                 default -> 500;
@@ -101,6 +113,24 @@ public final class CatalogServer implements AutoCloseable {
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
         }
+    }
+
+    private Object authenticateAndRoute(HttpExchange exchange) throws IOException {
+        String path = exchange.getRequestURI().getPath();
+        byte[] body = exchange.getRequestBody().readAllBytes();
+        Login required = login;
+        if (path.equals("/v1/oauth/tokens")) {
+            String form = new String(body, StandardCharsets.UTF_8);
+            if (!required.clientSecret().equals(RESTUtil.decodeFormData(form).get("client_secret"))) {
+                throw new NotAuthorizedException("refused %s", form);
+            }
+            return Map.of("access_token", required.token(), "token_type", "bearer");
+        }
+        String header = exchange.getRequestHeaders().getFirst("Authorization");
+        if (required != null && !("Bearer " + required.token()).equals(header)) {
+            throw new NotAuthorizedException("refused %s", header);
+        }
+        return route(path.split("/", -1), body);
     }
 
     /** The paths are {@code /v1/config} and the prefixes of {@code /v1/namespaces/N/tables/T}. */

@@ -19,6 +19,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.MetricsConfig;
@@ -29,6 +30,8 @@ import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.types.Conversions;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TableFilesTest {
     private static final long DAY = 86_400_000;
@@ -189,6 +192,34 @@ class TableFilesTest {
             out.write(bytes);
         }
         assertThatThrownBy(table::matchingOffsets).hasMessageContainingAll(location, "corrupt");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snappy-v1", "snappy-v2", "gzip-v1", "lz4-v1"})
+    void readsWhatAnotherEngineCompressed(String name) throws IOException {
+        appendPyArrowFile(name);
+        assertThat(table.matchingOffsets()).hasSize(100);
+    }
+
+    @Test
+    void anUnsupportedCodecIsNamed() {
+        assertThatThrownBy(() -> appendPyArrowFile("brotli-v1"))
+                .hasMessageContainingAll("brotli-v1.parquet", "compressed with BROTLI", "rewrite them with zstd");
+    }
+
+    /** Adds a file of {@code pyarrow/write.py}, and its records. */
+    private void appendPyArrowFile(String name) throws IOException {
+        IntStream.range(0, 100).forEach(i -> table.add(5, new byte[i]));
+        OutputFile file = table.load().io().newOutputFile(name + ".parquet");
+        try (InputStream in = TableFilesTest.class.getResourceAsStream("/pyarrow/" + file.location());
+                var out = file.createOrOverwrite()) {
+            in.transferTo(out);
+        }
+        table.append(List.of(DataFiles.builder(table.load().spec())
+                .withInputFile(file.toInputFile())
+                .withPartition(Row.of(0))
+                .withRecordCount(100)
+                .build()));
     }
 
     private FileMetadata.Builder deleteFile(DataFile data, String name, Schema schema, Row row) throws IOException {
