@@ -57,7 +57,7 @@ final class CompilerPriority {
         }
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
             for (Path thread : threads) {
-                String stat = Files.readString(thread.resolve("stat"), ISO_8859_1);
+                String stat = readStat(thread);
                 int name = stat.indexOf(C2_THREAD);
                 if (name < 0) {
                     continue;
@@ -72,5 +72,14 @@ final class CompilerPriority {
             }
         }
         return command;
+    }
+
+    /** Returns an empty text for a thread that has exited since the listing. */
+    private static String readStat(Path thread) {
+        try {
+            return Files.readString(thread.resolve("stat"), ISO_8859_1);
+        } catch (IOException e) {
+            return "";
+        }
     }
 }

@@ -25,6 +25,8 @@ class CompilerPriorityTest {
         addThread(8, "C2 CompilerThre");
         addThread(9, "C2 CompilerThre");
         addThread(11, "C1 CompilerThre");
+        // A thread that exits during the scan.
+        Files.createDirectories(process.resolve("task/12"));
 
         List<String> command = CompilerPriority.reniceCommand(process, 10);
 
