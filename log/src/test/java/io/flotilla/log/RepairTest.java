@@ -116,7 +116,7 @@ class RepairTest {
             assertThat(tries).isLessThan(50);
             ByteBuf batches = fromPeer(damaged.spot(), 1 << 20);
             try {
-                assertThat(bad.directory.logs().repair(LogFixture.ID, damaged.spot(), batches))
+                assertThat(bad.directory.logs().repair(LogFixture.ID, damaged.spot(), batches, true))
                         .isInstanceOf(RepairResult.Repaired.class);
             } finally {
                 batches.release();
@@ -133,8 +133,12 @@ class RepairTest {
     }
 
     private void assertSame() {
+        assertSame(false);
+    }
+
+    private void assertSame(boolean hadLostItsEnd) {
         assertThat(all(bad)).isEqualTo(all(good));
-        assertThat(bad.log.flags().isForgetful()).isFalse();
+        assertThat(bad.log.flags().isForgetful()).isEqualTo(hadLostItsEnd);
         assertThat(bad.log.termStarts()).isEqualTo(good.log.termStarts());
         assertThat(bad.log.findByTimestamp(20, RECORDS)).isNotNull();
     }
@@ -192,6 +196,7 @@ class RepairTest {
                 bad.hasPeers = true;
                 bad.kill();
                 Path spoilt = seed % 2 == 0 ? segment(0) : lastSegment();
+                long lastSize = size(lastSegment());
                 bad.disk.spoil(spoilt, size(spoilt) - 1);
                 int[] left = {operation};
                 bad.disk.setFaults((kind, path) -> {
@@ -207,9 +212,10 @@ class RepairTest {
                 }
                 bad.disk.setFaults(MemoryFileSystem.Faults.none());
                 bad.kill();
+                boolean hasLostItsEnd = size(lastSegment()) < lastSize;
                 repairAndOpen();
                 repairOpen(1 << 20);
-                assertSame();
+                assertSame(hasLostItsEnd);
             }
         }
     }
@@ -316,7 +322,7 @@ class RepairTest {
             }
             repairAndOpen();
             repairOpen(1 << 20);
-            assertSame();
+            assertSame(seed % 3 == 0);
         }
     }
 

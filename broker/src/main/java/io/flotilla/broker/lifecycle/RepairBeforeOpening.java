@@ -234,7 +234,9 @@ final class RepairBeforeOpening {
     private void put(DamagedSpot spot, ByteBuf batches, List<Integer> brokers, int next) {
         RepairResult result;
         try {
-            result = directory.logs().repair(logId, spot, batches);
+            // Of two replicas, each has all committed entries, and neither could readmit the other.
+            boolean peersMayLag = owner.replicas().size() != 2;
+            result = directory.logs().repair(logId, spot, batches, peersMayLag);
         } catch (ShortageException | OutOfMemoryError e) {
             await(e, () -> again(spot));
             return;

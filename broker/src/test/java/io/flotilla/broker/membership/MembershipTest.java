@@ -11,6 +11,7 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
@@ -371,6 +372,50 @@ class MembershipTest {
         assertThat(cluster.leader()).isNull();
         cluster.start(1);
         cluster.awaitLeader();
+        cluster.await(() -> cluster.replica(2) != null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatLostItsLastSegmentElectsNoLeaderThatLacksItsRecords(boolean isOnlyTruncated) throws IOException {
+        produce(5);
+        cluster.awaitElections();
+        // Stores a commit mark, up to which broker 3 can repair the log.
+        cluster.stop(2);
+        cluster.start(2);
+        cluster.awaitElections();
+        cluster.cutOff(3);
+        produce(10);
+        cluster.kill(1);
+        cluster.kill(2);
+        FileSystem files = cluster.broker(2).files;
+        Path segment = SegmentFiles.log(Path.of("/data", TestCluster.TOPIC + "-0"), 0);
+        files.delete(segment);
+        if (isOnlyTruncated) {
+            files.open(segment, FileSystem.Access.WRITE).close();
+        }
+        cluster.reconnect(3);
+        cluster.start(2);
+        cluster.awaitElections();
+        assertThat(cluster.replica(2).group().core().isForgetful()).isTrue();
+        assertThat(cluster.leader()).isNull();
+        cluster.start(1);
+        cluster.awaitLeader();
+    }
+
+    @Test
+    void oneOfTwoReplicasThatLostItsLastSegmentVotesOnceItIsRepaired() throws IOException {
+        cluster.reassign(1, 2);
+        awaitReached();
+        produce(5);
+        cluster.awaitElections();
+        cluster.stop(2);
+        cluster.broker(2).files.delete(SegmentFiles.log(Path.of("/data", TestCluster.TOPIC + "-0"), 0));
+        cluster.start(2);
+        cluster.await(() -> cluster.replica(2) != null);
+        assertThat(cluster.replica(2).group().core().isForgetful()).isFalse();
+        cluster.awaitLeader();
+        produce(5);
     }
 
     /** Deletes all of a directory of broker 2 but one file. */

@@ -168,10 +168,11 @@ public final class DirectoryLogs {
      * Repairs a log that corruption kept from opening. The next attempt to open it reports any further corruption.
      *
      * @param batches committed batches from another replica, starting with the spot's; the caller keeps ownership
+     * @param peersMayLag whether another replica can lack committed entries; then a log that lost its end becomes forgetful
      */
-    public RepairResult repair(LogId id, DamagedSpot spot, ByteBuf batches) throws IOException {
+    public RepairResult repair(LogId id, DamagedSpot spot, ByteBuf batches, boolean peersMayLag) throws IOException {
         beforeChange(id);
-        return open.repair(filesOf(id), spot, batches);
+        return open.repair(filesOf(id), spot, batches, peersMayLag);
     }
 
     /**

@@ -31,6 +31,7 @@ import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.PurgeMarksFile;
+import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.SegmentPatch;
 import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
@@ -174,13 +175,21 @@ final class OpenLogs {
      *
      * @param batches stay the caller's
      */
-    RepairResult repair(LogFiles log, DamagedSpot spot, ByteBuf batches) throws IOException {
+    RepairResult repair(LogFiles log, DamagedSpot spot, ByteBuf batches, boolean peersMayLag) throws IOException {
         try {
-            return new SegmentPatch(patched, log.directory(), spot, List.of()).apply(batches);
+            SegmentPatch patch = new SegmentPatch(patched, log.directory(), spot, List.of());
+            return peersMayLag ? patch.apply(batches, () -> noteTruncation(log, spot.segment())) : patch.apply(batches);
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {
             throw fenced(log.directory() + " cannot be repaired", e);
+        }
+    }
+
+    /** A repair stops at the commit mark, but the lost end of a log may have held acknowledged entries beyond it. */
+    private static void noteTruncation(LogFiles log, long segment) throws IOException {
+        if (SegmentFiles.numbers(log.names(), SegmentFiles.LOG).stream().noneMatch(base -> base > segment)) {
+            log.setForgetful();
         }
     }
 

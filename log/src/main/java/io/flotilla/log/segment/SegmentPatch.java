@@ -43,13 +43,26 @@ public final class SegmentPatch {
 
     /** Applies batches of which the first is the spot's; they stay the caller's. May be called again after a shortage. */
     public RepairResult apply(ByteBuf batches) throws IOException {
+        return apply(batches, () -> {});
+    }
+
+    /** Learns that the file is missing or truncated, before the repair hides that. */
+    public interface TruncationListener {
+        void truncated() throws IOException;
+    }
+
+    /** Like {@link #apply(ByteBuf)}, for a caller that does not know where the log ended. */
+    public RepairResult apply(ByteBuf batches, TruncationListener listener) throws IOException {
         position = spot.position();
         index = spot.index();
         offset = spot.offset();
         term = spot.term();
         Path log = SegmentFiles.log(directory, spot.segment());
-        if (!files.exists(log) && spot.position() > 0) {
-            return new RepairResult.Refused(log + " is gone");
+        if (!files.exists(log)) {
+            if (spot.position() > 0) {
+                return new RepairResult.Refused(log + " is gone");
+            }
+            listener.truncated();
         }
         BatchCursor cursor = new BatchCursor().wrap(batches);
         boolean resumed = false;
@@ -67,6 +80,9 @@ public final class SegmentPatch {
             }
             if (position == spot.position()) {
                 return new RepairResult.Refused("a peer sent no whole batch");
+            }
+            if (position > file.size()) {
+                listener.truncated();
             }
             String failure = write(file, batches);
             if (failure != null) {
