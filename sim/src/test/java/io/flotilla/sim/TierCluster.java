@@ -95,6 +95,10 @@ final class TierCluster {
         }
     }
 
+    void reconnect(int broker, List<Integer> others) {
+        others.forEach(other -> cluster.network.unblock(SimBroker.host(broker), SimBroker.host(other)));
+    }
+
     /** Waits for another leader, and lets the isolated one back in. */
     void failOver(int isolated) {
         await(() -> !List.of(0, isolated).contains(cluster.leaderOf(partition.toString())));

@@ -261,8 +261,7 @@ class TieredStorageTest {
         tier.await(() -> tier.log().manifest().index() > behind.lastIndex());
 
         // Broker 6 gets the newest manifest with a snapshot, but not the entries that led to it.
-        tier.cluster.network.unblockAll();
-        tier.isolate(5);
+        tier.reconnect(6, List.of(1, 2, 3, 4, 7));
         tier.await(() -> tier.replica(6).log().manifest().index() > behind.lastIndex());
         tier.isolate(6);
         List.of(3, 4, 7).forEach(id -> tier.cluster.brokers.broker(id).kill());

@@ -99,6 +99,13 @@ public final class SimNetwork {
         blocked.add(from + ">" + to + RESPONSES);
     }
 
+    /** Frees both directions between two hosts. Other blocked connections deliver nothing. */
+    public void unblock(String one, String other) {
+        blocked.remove(one + ">" + other);
+        blocked.remove(other + ">" + one);
+        connections.stream().filter(each -> !isBlocked(each)).toList().forEach(SimConnection::unblocked);
+    }
+
     public void unblockAll() {
         blocked.clear();
         List.copyOf(connections).forEach(SimConnection::unblocked);
