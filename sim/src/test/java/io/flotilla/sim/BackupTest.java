@@ -63,7 +63,8 @@ class BackupTest {
         backup.tier.set(Map.of("delete.retention.ms", "86400000", "min.cleanable.dirty.ratio", "0"));
         backup.store.slowDown(400 * SimWorld.MILLIS);
         backup.fill();
-        for (int i = 0; i < 30; i++) {
+        // A compaction before an upload opens its files costs a retry, so the time needed depends on chance.
+        for (int i = 0; i < 120; i++) {
             backup.put("key" + i % 3, i % 2 == 0 ? null : "new");
             backup.cluster.run(500);
         }
