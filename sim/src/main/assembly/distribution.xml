@@ -39,7 +39,7 @@
       <outputDirectory>examples</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
-      <excludes><exclude>**/target/**</exclude></excludes>
+      <excludes><exclude>**/target/**</exclude><exclude>**/.venv/**</exclude></excludes>
     </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/bin</directory>
