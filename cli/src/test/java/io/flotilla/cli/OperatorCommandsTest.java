@@ -11,6 +11,7 @@ import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -90,6 +91,19 @@ class OperatorCommandsTest extends CommandFixture {
 
         brokers.get(1).shutdown();
         awaitHealth(4, "The cluster metadata has no leader", "No leader: 6 partitions");
+    }
+
+    @Test
+    void statusShowsTheClusterThatTheEnvironmentNames() throws IOException {
+        Map<String, String> variables = Map.of("FLOTILLA_BOOTSTRAP", addresses.get(0));
+        out.reset();
+        assertThat(Flotilla.run(variables, InputStream.nullInputStream(), out, err, false, false, "cluster", "status"))
+                .isZero();
+        assertThat(out()).contains(addresses);
+
+        brokers.get(2).shutdown();
+        Await.until("a broker is down", () -> run("cluster status") == 1 && out().contains("down"));
+        assertThat(json(1, "cluster status").findValuesAsText("state")).containsExactly("ready", "ready", "down");
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
+import io.flotilla.client.admin.ClusterInspector;
+import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.connection.KafkaClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -81,16 +84,22 @@ public final class ClusterCommand implements Runnable {
 
     @Command(
             name = "status",
-            description = "Show the cluster's brokers.",
+            description =
+                    "Show the local cluster's brokers, or those of the cluster that an option, a variable or a profile names.",
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {"0:every broker is ready", "1:at least one is not, or there is no cluster"})
-    int status(@Option(names = "--json", description = Json.HELP) boolean json) throws IOException {
+    int status(@Mixin ConnectionOptions options, @Option(names = "--json", description = Json.HELP) boolean json)
+            throws IOException {
+        options.setDir(dir);
+        if (options.namesOtherThan(LocalCluster.open(dir()))) {
+            return remoteStatus(options, json);
+        }
         LocalCluster cluster = LocalMembers.open(dir());
         if (cluster.brokers().isEmpty()) {
             out().println(json ? "[]" : "No cluster in " + cluster.dir() + "; make one with: flotilla cluster start");
             return 1;
         }
-        Listing listing = new Listing("broker", "pid", "address", "state", "uptime");
+        Listing listing = statusListing();
         boolean allReady = true;
         for (LocalBroker broker : cluster.brokers()) {
             Optional<ProcessHandle> process = broker.process();
@@ -112,6 +121,27 @@ public final class ClusterCommand implements Runnable {
                 .flatMap(broker -> broker.problems().stream())
                 .forEach(problem -> spec.commandLine().getErr().println("flotilla: " + problem));
         return allReady ? 0 : 1;
+    }
+
+    /** Only a local cluster has known process ids and uptimes. */
+    private int remoteStatus(ConnectionOptions options, boolean json) {
+        List<ClusterState.Broker> brokers;
+        try (KafkaClient client = options.connect()) {
+            brokers = ClusterInspector.inspectBriefly(client).brokers();
+        }
+        Listing listing = statusListing();
+        brokers.forEach(broker -> listing.row(broker.id(), null, broker.address(), state(broker), null));
+        listing.print(out(), json);
+        return brokers.stream().map(ClusterCommand::state).allMatch(READY::equals) ? 0 : 1;
+    }
+
+    /** A broker that did not answer has reported no disks. */
+    private static String state(ClusterState.Broker broker) {
+        return !broker.alive() ? "down" : broker.disks().isEmpty() ? "not ready" : READY;
+    }
+
+    private static Listing statusListing() {
+        return new Listing("broker", "pid", "address", "state", "uptime");
     }
 
     @Command(

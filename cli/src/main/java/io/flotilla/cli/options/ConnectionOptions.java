@@ -1,10 +1,12 @@
 package io.flotilla.cli.options;
 
+import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +28,7 @@ public sealed class ConnectionOptions permits BootstrapOption {
     public static final long TIMEOUT_MS = 15_000;
 
     private static final String LOCAL_CLUSTER = "127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094";
+    private static final String DEFAULT_ORIGIN = "the default of --bootstrap";
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
@@ -89,6 +92,19 @@ public sealed class ConnectionOptions permits BootstrapOption {
         }
     }
 
+    /** Whether an option, a variable or a profile names brokers, and none of them belongs to this local cluster. */
+    public boolean namesOtherThan(LocalCluster local) {
+        if (dir != null) {
+            requireDirAlone();
+            return false;
+        }
+        List<String> named = List.of(target().bootstrap().split("\\s*,\\s*", -1));
+        return !target().origin().equals(DEFAULT_ORIGIN)
+                && local.brokers().stream()
+                        .filter(broker -> broker.problems().isEmpty())
+                        .noneMatch(broker -> named.contains(broker.address().toString()));
+    }
+
     /** Returns the client properties with which a SCRAM user reaches this listener. */
     public Map<String, String> propertiesFor(String user, String password) {
         CommandConfig config = config();
@@ -140,9 +156,7 @@ public sealed class ConnectionOptions permits BootstrapOption {
     private Target choose() {
         Usage usage = new Usage(spec);
         if (dir != null) {
-            usage.require(
-                    bootstrap == null && commandConfig == null && profile == null,
-                    "--dir goes with none of --bootstrap, --command-config and --profile.");
+            requireDirAlone();
             return Target.local(dir);
         }
         Environment environment = Environment.of(spec);
@@ -168,6 +182,15 @@ public sealed class ConnectionOptions permits BootstrapOption {
         if (config != null && config.bootstrap() != null) {
             return new Target(config.bootstrap(), CommandConfig.BOOTSTRAP + " in " + file, config);
         }
-        return new Target(variable.isEmpty() ? LOCAL_CLUSTER : variable, "FLOTILLA_BOOTSTRAP", config);
+        return variable.isEmpty()
+                ? new Target(LOCAL_CLUSTER, DEFAULT_ORIGIN, config)
+                : new Target(variable, "FLOTILLA_BOOTSTRAP", config);
+    }
+
+    private void requireDirAlone() {
+        new Usage(spec)
+                .require(
+                        bootstrap == null && commandConfig == null && profile == null,
+                        "--dir goes with none of --bootstrap, --command-config and --profile.");
     }
 }
