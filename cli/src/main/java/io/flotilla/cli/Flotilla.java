@@ -16,8 +16,6 @@ import io.flotilla.cli.local.LocalClusterException;
 import io.flotilla.cli.mirror.MirrorCommand;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Environment;
-import io.flotilla.cli.options.PartitionName;
-import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.output.Output;
 import io.flotilla.cli.output.Terminal;
 import io.flotilla.cli.output.TerminalWriter;
@@ -43,8 +41,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.time.Clock;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -192,10 +188,6 @@ public final class Flotilla implements Runnable, Environment {
         subcommands.forEach(command::addSubcommand);
         command.setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
-                .registerConverter(ProduceCommand.Acks.class, ProduceCommand.Acks::of)
-                .registerConverter(PartitionName.class, PartitionName::of)
-                .registerConverter(Instant.class, new TimeArgument(Clock.systemDefaultZone()))
-                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpWidth(100)
                 .setUsageHelpAutoWidth(false)
                 .setParameterExceptionHandler((e, wrong) -> reportUsage(e))
@@ -218,6 +210,7 @@ public final class Flotilla implements Runnable, Environment {
                         .description("As the version command.")
                         .build());
         addHelpOption(command);
+        Converters.addTo(command);
         Examples.addTo(command);
         return command;
     }

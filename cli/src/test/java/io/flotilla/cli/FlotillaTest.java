@@ -20,7 +20,9 @@ class FlotillaTest extends CommandFixture {
             topic                                    | Say what to do: create, list, describe, alter, trim, delete, restore, verify-remote or verify-table.
             topic create                             | Missing required parameter: 'TOPIC'
             topic create t --partitions 0            | --partitions must be 1 to 2147483647, but was 0
-            topic create t --partitions many         | 'many' is not an int
+            topic create t --partitions many         | 'many' is not a whole number; write it in digits, such as 3
+            topic create t --partitions 3000000000   | '3000000000' is not a whole number from -2147483648 to 2147483647
+            topic list --json=maybe                  | 'maybe' is not allowed; use one of true, false
             topic create t --replication-factor 99999| --replication-factor must be 1 to 32767
             topic list --bootstrap nowhere           | 'nowhere' has no port; write host:port
             topic list --frobnicate                  | Unknown option: '--frobnicate'
@@ -34,6 +36,9 @@ class FlotillaTest extends CommandFixture {
             consume t --format a%                    | '%' at the end of the format
             cluster                                  | Say what to do: start, stop, status, pids, health, test, rebalance, restore or config.
             cluster test --minutes 0                 | --minutes must be above 0
+            cluster test --minutes ten               | 'ten' is not a number; write it in digits, such as 3 or 0.5
+            cluster test --minutes 1d                | '1d' is not a number
+            cluster status --dir . -b 127.0.0.1:1    | --dir goes with none of
             cluster test -c retention.ms=1           | the final read needs every record
             cluster start --brokers 8                | --brokers must be 1 to 7, but was 8
             cluster start --heap 512                 | '512' is less than 16 MB; write it with a unit
@@ -69,7 +74,7 @@ class FlotillaTest extends CommandFixture {
             partition explain orders-x               | 'orders-x' is not a partition
             partition explain -1                     | TOPIC-N
             group                                    | Say what to do: list, describe, alter, seek, redrive or delete.
-            group list --type queue                  | expected one of
+            group list --type queue                  | 'queue' is not allowed; use one of
             group describe g --members --settings    | exclude each other
             group alter g                            | Say what to change
             group seek g                             | Give exactly one of --to-start, --to-end, --to-time, --to-offset.
