@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  */
 public final class SlowMachines implements AutoCloseable {
     private static final String SOURCES = "src/test/resources/slow/";
+    private static final String LIBRARY = "slowdisk.so";
     private static final int CONTROL_BYTES = 4096;
 
     /** Overrides the command line. With leak detection, the processors would be the bottleneck instead of the disks. */
@@ -50,29 +51,17 @@ public final class SlowMachines implements AutoCloseable {
      */
     public SlowMachines(List<Site> sites, int innerPort, Path directory) throws IOException {
         this.innerPort = innerPort;
-        String library = directory.resolve("slowdisk.so").toString();
+        compileLibrary(directory);
         String proxy = directory.resolve("slowlink").toString();
-        Command.of("gcc", "-O1", "-shared", "-fPIC", "-o", library, SOURCES + "slowdisk.c", "-ldl", "-lpthread")
-                .run()
-                .orFail();
         Command.of("gcc", "-O1", "-o", proxy, SOURCES + "slowlink.c", "-lpthread")
                 .run()
                 .orFail();
         for (Site site : sites) {
             int id = machines.size() + 1;
-            Path disk = directory.resolve("disk-" + id);
             Path link = directory.resolve("link-" + id);
-            Path data = ProcessCluster.data(directory, id);
-            List<String> prefix = at(
-                    site,
-                    "env",
-                    NO_LEAK_DETECTION,
-                    "LD_PRELOAD=" + library,
-                    "SLOWDISK_DIR=" + data,
-                    "SLOWDISK_CONTROL=" + disk);
             machines.add(new Machine(
-                    new Site(site.host(), site.port(), site.metricsPort(), prefix),
-                    control(disk),
+                    withLibrary(withVariables(site, NO_LEAK_DETECTION), id, directory),
+                    control(diskFile(directory, id)),
                     control(link),
                     new ProcessBuilder(at(site, proxy, site.host(), site.port(), innerPort, link))
                             .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -86,6 +75,39 @@ public final class SlowMachines implements AutoCloseable {
                 System.getProperty("os.name").equals("Linux")
                         && Command.of("gcc", "--version").works(),
                 "slow disks and links need Linux and gcc");
+    }
+
+    /** Returns a broker's site with a slow disk of a fixed speed, and without a proxy. The directory is the cluster's. */
+    public static Site withSlowDisk(Site site, int broker, Path directory, long bytesPerSecond, Duration latency)
+            throws IOException {
+        compileLibrary(directory);
+        set(control(diskFile(directory, broker)), bytesPerSecond, latency);
+        return withLibrary(site, broker, directory);
+    }
+
+    private static void compileLibrary(Path directory) {
+        String library = directory.resolve(LIBRARY).toString();
+        Command.of("gcc", "-O1", "-shared", "-fPIC", "-o", library, SOURCES + "slowdisk.c", "-ldl", "-lpthread")
+                .run()
+                .orFail();
+    }
+
+    private static Path diskFile(Path directory, int broker) {
+        return directory.resolve("disk-" + broker);
+    }
+
+    private static Site withLibrary(Site site, int broker, Path directory) {
+        return withVariables(
+                site,
+                "LD_PRELOAD=" + directory.resolve(LIBRARY),
+                "SLOWDISK_DIR=" + ProcessCluster.data(directory, broker),
+                "SLOWDISK_CONTROL=" + diskFile(directory, broker));
+    }
+
+    private static Site withVariables(Site site, String... variables) {
+        List<String> prefix = new ArrayList<>(at(site, "env"));
+        prefix.addAll(List.of(variables));
+        return new Site(site.host(), site.port(), site.metricsPort(), prefix);
     }
 
     private static List<String> at(Site site, Object... words) {
