@@ -97,11 +97,11 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     /** The Iceberg REST catalog, which needs {@link #createWarehouse}. */
-    URI catalog() {
+    public URI catalog() {
         return catalog;
     }
 
-    void createWarehouse() {
+    public void createWarehouse() {
         Command.of(WEED, "shell", "-master=" + master)
                 .reading(List.of("s3tables.bucket -create -name warehouse -account admin"))
                 .run()
@@ -128,6 +128,17 @@ public final class SeaweedFs implements AutoCloseable {
                 "s3://" + BUCKET + "/" + prefix,
                 "remote.storage.s3.endpoint",
                 endpoint.toString());
+    }
+
+    /** The properties of a broker that writes tables through the {@link #catalog}. */
+    public Map<String, String> catalogProperties() {
+        return Map.ofEntries(
+                Map.entry("iceberg.catalog.uri", catalog.toString()),
+                Map.entry("iceberg.catalog.s3.endpoint", endpoint.toString()),
+                Map.entry("iceberg.catalog.s3.path-style-access", "true"),
+                Map.entry("iceberg.catalog.s3.access-key-id", ACCESS_KEY),
+                Map.entry("iceberg.catalog.s3.secret-access-key", SECRET_KEY),
+                Map.entry("iceberg.catalog.client.region", "us-east-1"));
     }
 
     static List<Site> sites(int count) {

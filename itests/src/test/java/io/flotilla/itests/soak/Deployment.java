@@ -1,9 +1,11 @@
 package io.flotilla.itests.soak;
 
 import io.flotilla.itests.chaos.DiskFaults;
+import io.flotilla.itests.chaos.SlowMachines;
 import io.flotilla.itests.chaos.Switch;
 import io.flotilla.itests.real.Await;
 import io.flotilla.itests.real.Cli;
+import io.flotilla.itests.real.Command;
 import io.flotilla.itests.real.ProcessCluster;
 import io.flotilla.itests.real.Release;
 import io.flotilla.itests.real.SeaweedFs;
@@ -12,18 +14,34 @@ import io.flotilla.itests.soak.load.ConsoleLoad;
 import io.flotilla.itests.soak.load.Load;
 import io.flotilla.itests.soak.load.Login;
 import io.flotilla.itests.soak.load.MirrorLoad;
+import io.flotilla.itests.soak.load.TokenIssuer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Five secured brokers with small disks, a spare one, their object store and a standby cluster, each on a host of its own. */
+/**
+ * Five secured brokers with small disks, a spare one, their object store and a standby cluster, each on a host of its own. One disk is slow.
+ * The store is also the Iceberg catalog.
+ */
 final class Deployment {
     static final int SPARE_BROKER = 6;
 
     private static final int VOTERS = 3;
+
+    /** A voter that stays in the cluster, and that every kind of fault may strike. */
+    private static final int SLOW_BROKER = 3;
+
+    private static final long SLOW_BYTES_PER_SECOND = 2_000_000;
+    private static final Duration SLOW_SYNC = Duration.ofMillis(10);
+
+    /** An exit code of {@code cluster health}. */
+    private static final int DEGRADED = 3;
+
     private static final int DISK_MB = 128;
     private static final String SEGMENT_BYTES = Integer.toString(128 << 10);
 
@@ -49,10 +67,15 @@ final class Deployment {
             Map.entry("remote.storage.upload.interval.ms", "15000"),
             Map.entry("remote.storage.sweep.interval.ms", "120000"));
 
+    /** Each commit adds a snapshot, which takes heap during every later commit. But every fault also waits for a commit. */
+    private static final Map<String, String> ICEBERG =
+            Map.of("iceberg.commit.interval.ms", "15000", "iceberg.threads", "1");
+
     private final Path directory;
     private final Switch network = new Switch(SPARE_BROKER + 1);
     private final Site standbySite = network.sites().get(SPARE_BROKER);
     private final Certificates certificates;
+    private final TokenIssuer issuer;
     private final SeaweedFs store;
     private final ProcessCluster primary;
     private final ProcessCluster standby;
@@ -66,8 +89,10 @@ final class Deployment {
         this.directory = directory;
         certificates = new Certificates(
                 directory, network.sites().stream().map(Site::host).toList());
+        issuer = new TokenIssuer(directory);
         store = SeaweedFs.start(Files.createDirectory(directory.resolve("store")), Switch.address(0));
-        primary = ProcessCluster.stopped(SeaweedFs.withCredentials(sites()), VOTERS, directory);
+        store.createWarehouse();
+        primary = ProcessCluster.stopped(withOneSlowDisk(SeaweedFs.withCredentials(sites())), VOTERS, directory);
         standby = ProcessCluster.stopped(List.of(standbySite), 1, directory.resolve("standby"));
         primary.allowForStart(Load.PATIENCE);
         standby.allowForStart(Load.PATIENCE);
@@ -75,6 +100,14 @@ final class Deployment {
         app = login("app", primary);
         mirror = login("mirror", primary);
         standbyAdmin = login("standby-admin", standby);
+    }
+
+    private List<Site> withOneSlowDisk(List<Site> sites) throws IOException {
+        List<Site> all = new ArrayList<>(sites);
+        Site slow = SlowMachines.withSlowDisk(
+                sites.get(SLOW_BROKER - 1), SLOW_BROKER, directory, SLOW_BYTES_PER_SECOND, SLOW_SYNC);
+        all.set(SLOW_BROKER - 1, slow);
+        return all;
     }
 
     private Login login(String user, ProcessCluster cluster) throws IOException {
@@ -115,8 +148,13 @@ final class Deployment {
         Map<String, String> properties = secured(site, admin);
         properties.putAll(store.brokerProperties("primary"));
         properties.put("console.listener", site.host() + ":" + ConsoleLoad.PORT);
+        properties.put("schema.registry.listener", site.host() + ":8081");
+        // The previous release refuses properties that it does not know.
         if (release.equals(Release.PRESENT)) {
-            properties.put("schema.registry.listener", site.host() + ":8081");
+            properties.put("sasl.enabled.mechanisms", Login.MECHANISM + "," + TokenIssuer.MECHANISM);
+            properties.putAll(issuer.brokerProperties());
+            properties.putAll(store.catalogProperties());
+            properties.putAll(ICEBERG);
         }
         releases.put(id, release);
         primary.startBroker(id, release, properties);
@@ -142,7 +180,16 @@ final class Deployment {
     /** Waits until all replicas are equal, and the cluster is healthy. */
     void awaitRepaired() {
         admin.retry("partition verify --all");
-        admin.retry("cluster health");
+        admin.retryUntil("cluster health", health -> health.exit() == 0 || warnsOnlyOfTheSlowDisk(health));
+    }
+
+    /** Copying replicas can saturate that disk, and the warning then stays for up to 16 minutes. */
+    private static boolean warnsOnlyOfTheSlowDisk(Command.Result health) {
+        List<String> warnings =
+                health.lines().stream().filter(line -> line.contains("WARNING")).toList();
+        return health.exit() == DEGRADED
+                && warnings.size() == 1
+                && warnings.get(0).contains(" of broker " + SLOW_BROKER + " is much slower");
     }
 
     /** The hosts of the primary cluster's brokers, the spare one included. */
@@ -160,6 +207,10 @@ final class Deployment {
 
     Certificates certificates() {
         return certificates;
+    }
+
+    TokenIssuer issuer() {
+        return issuer;
     }
 
     SeaweedFs store() {

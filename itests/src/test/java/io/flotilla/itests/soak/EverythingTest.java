@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.itests.chaos.Sandbox;
+import io.flotilla.itests.chaos.SlowMachines;
 import io.flotilla.itests.real.Command;
 import io.flotilla.itests.real.Release;
 import io.flotilla.itests.real.SeaweedFs;
@@ -26,9 +27,10 @@ final class EverythingTest {
     @Test
     void everyFeatureSurvivesEveryFault() throws IOException {
         Sandbox.assumeWorks();
+        SlowMachines.assumeWorks();
         SeaweedFs.assumeInstalled();
         assumeTrue(Command.of("kcat", "-V").works(), "kcat is not installed");
-        Release previous = Release.build(Release.SECOND_COMMIT);
+        Release previous = Release.build(Release.THIRD_COMMIT);
         Path directory = TestDirectory.empty("everything");
         System.out.println("Follow the run in " + directory.resolve(Journal.FILE));
 

@@ -2,11 +2,14 @@ package io.flotilla.itests.soak;
 
 import io.flotilla.itests.real.Await;
 import io.flotilla.itests.real.Site;
+import io.flotilla.itests.soak.load.BackoffLoad;
+import io.flotilla.itests.soak.load.BackupLoad;
 import io.flotilla.itests.soak.load.ClusterTestLoad;
 import io.flotilla.itests.soak.load.CompactedLoad;
 import io.flotilla.itests.soak.load.ConsoleLoad;
 import io.flotilla.itests.soak.load.GroupLoad;
 import io.flotilla.itests.soak.load.HistoryLoad;
+import io.flotilla.itests.soak.load.IcebergLoad;
 import io.flotilla.itests.soak.load.Journal;
 import io.flotilla.itests.soak.load.KcatLoad;
 import io.flotilla.itests.soak.load.Load;
@@ -17,8 +20,10 @@ import io.flotilla.itests.soak.load.PassingTopicsLoad;
 import io.flotilla.itests.soak.load.ShareLoad;
 import io.flotilla.itests.soak.load.StreamsLoad;
 import io.flotilla.itests.soak.load.ThrottledLoad;
+import io.flotilla.itests.soak.load.TokenGroupLoad;
 import io.flotilla.itests.soak.load.TransactionalLoad;
 import io.flotilla.itests.soak.load.ValidatedLoad;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,7 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** All clients of a soak. */
 final class Loads {
-    /** The topics that exist until the end. */
+    /** The topics that the standby mirrors, and in which bits flip. They exist until the end. */
     static final String LASTING_TOPICS = "app-(orders|counts|payments|profiles|invoices|bulk)";
 
     private final Journal journal;
@@ -34,8 +39,6 @@ final class Loads {
 
     /** By name, in the order in which they finish: a load comes after those that write what it reads. */
     private final Map<String, Load> loads = new LinkedHashMap<>();
-
-    private Orders orders;
 
     Loads(Journal journal, Deployment deployment) {
         this.journal = journal;
@@ -47,7 +50,7 @@ final class Loads {
         Login app = deployment.app();
         Path directory = deployment.directory();
         loads.put("cluster test", new ClusterTestLoad(app, directory));
-        orders = new Orders(journal, app);
+        Orders orders = new Orders(journal, app);
         loads.put("idempotent producer", orders);
         loads.put("classic group", new GroupLoad(journal, app, orders, "classic"));
         loads.put("consumer group", new GroupLoad(journal, app, orders, "consumer"));
@@ -65,11 +68,18 @@ final class Loads {
                         journal,
                         admin,
                         deployment.sites().stream().map(Site::host).toList()));
+        loads.put("validation", new ValidatedLoad(journal, admin, app));
+        loads.put("mirror", new MirrorLoad(journal, deployment.standbyAdmin(), orders, LASTING_TOPICS));
     }
 
-    void startNewFeatures() {
-        loads.put("validation", new ValidatedLoad(journal, deployment.admin(), deployment.app()));
-        loads.put("mirror", new MirrorLoad(journal, deployment.standbyAdmin(), orders, LASTING_TOPICS));
+    /** Starts the loads that need the newest format version. */
+    void startNewFeatures() throws IOException {
+        Login admin = deployment.admin();
+        Login app = deployment.app();
+        loads.put("backoff", new BackoffLoad(journal, admin, app));
+        loads.put("groups in ACLs", new TokenGroupLoad(journal, admin, deployment.issuer()));
+        loads.put("table", new IcebergLoad(journal, app, deployment.store().catalog()));
+        loads.put("backup", new BackupLoad(journal, admin));
     }
 
     /** Waits until every load has got further since now, and returns the name of the last. */

@@ -10,7 +10,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** Overwrites and deletes keys of a compacted topic. At the end it must have each key's last value, and far fewer records than were sent. */
 public final class CompactedLoad implements Load {
-    private static final String TOPIC = "app-profiles";
+    static final String TOPIC = "app-profiles";
+
     private static final int KEYS = 500;
     private static final int DELETE_EVERY = 17;
     private static final int PER_SECOND = 20;

@@ -45,6 +45,7 @@ public final class ConsoleLoad implements Load {
             "/transactions",
             "/clients",
             "/schemas",
+            "/backups",
             "/users");
 
     private final Login admin;

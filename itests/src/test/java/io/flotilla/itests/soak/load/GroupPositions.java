@@ -3,7 +3,6 @@ package io.flotilla.itests.soak.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** How far the members of a group have read the {@link Orders}. They may read a record again, but skip none. Thread-safe. */
 final class GroupPositions {
@@ -16,14 +15,6 @@ final class GroupPositions {
         repeated += offset < expected ? 1 : 0;
         Orders.number(partition, offset, value);
         assertThat(offset).as("the next offset of partition %d", partition).isLessThanOrEqualTo(expected);
-    }
-
-    /** For a reader that starts when retention may have deleted the first records. */
-    synchronized void readFromAnyStart(ConsumerRecord<String, String> record) {
-        if (next[record.partition()] == 0) {
-            next[record.partition()] = record.offset();
-        }
-        read(record.partition(), record.offset(), record.value());
     }
 
     synchronized long records() {

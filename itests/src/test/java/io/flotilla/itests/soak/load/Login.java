@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /**
  * A SCRAM user, and its clients. They give up a request soon, and retry it for longer than any fault lasts.
@@ -87,6 +88,15 @@ public record Login(String name, String bootstrap, Path authority, Path file) {
     }
 
     public String retry(String arguments, String input) {
+        return retryUntil(arguments, input, result -> result.exit() == 0);
+    }
+
+    /** Repeats a {@code flotilla} command until its result meets a condition. */
+    public void retryUntil(String arguments, Predicate<Command.Result> condition) {
+        retryUntil(arguments, "", condition);
+    }
+
+    private String retryUntil(String arguments, String input, Predicate<Command.Result> condition) {
         AtomicReference<Command.Result> last = new AtomicReference<>();
         Await.until(Load.PATIENCE, () -> arguments + ": " + last.get(), () -> {
             if (last.get() != null) {
@@ -94,7 +104,7 @@ public record Login(String name, String bootstrap, Path authority, Path file) {
                 TimeUnit.SECONDS.sleep(2);
             }
             last.set(cli().reading(input).run(arguments));
-            return last.get().exit() == 0;
+            return condition.test(last.get());
         });
         return last.get().output();
     }

@@ -28,8 +28,8 @@ public final class MirrorLoad implements Load {
         consumer.assign(IntStream.range(0, Orders.PARTITIONS)
                 .mapToObj(index -> new TopicPartition(Orders.TOPIC, index))
                 .toList());
-        reader = new Repeater(
-                journal, "mirror", Login.POLL, () -> consumer.poll(Login.POLL).forEach(positions::readFromAnyStart));
+        reader = new Repeater(journal, "mirror", Login.POLL, () -> consumer.poll(Login.POLL)
+                .forEach(record -> positions.read(record.partition(), record.offset(), record.value())));
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -18,7 +17,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -27,9 +25,6 @@ public final class PassingTopicsLoad implements Load {
     private static final int RECORDS = 10;
     private static final List<Map<String, String>> KINDS = List.of(
             Map.of(), Map.of("cleanup.policy", "compact"), Map.of("remote.storage.enable", "true", "segment.ms", "1"));
-
-    /** The previous release leaves this retry to the client. */
-    private static final String BROKEN_LINK = "broke before it answered";
 
     private final Login app;
     private final Admin admin;
@@ -48,9 +43,9 @@ public final class PassingTopicsLoad implements Load {
         int number = topics++;
         TopicPartition partition = new TopicPartition(name(number), 0);
         NewTopic topic = new NewTopic(partition.topic(), 2, (short) 3).configs(KINDS.get(number % KINDS.size()));
-        change(() -> admin.createTopics(List.of(topic)).all(), TopicExistsException.class);
+        await(admin.createTopics(List.of(topic)).all(), TopicExistsException.class);
         if (number > 0) {
-            change(() -> admin.deleteTopics(List.of(name(number - 1))).all(), UnknownTopicOrPartitionException.class);
+            await(admin.deleteTopics(List.of(name(number - 1))).all(), UnknownTopicOrPartitionException.class);
         }
         steps.incrementAndGet();
         List<String> values = IntStream.range(0, RECORDS)
@@ -66,13 +61,11 @@ public final class PassingTopicsLoad implements Load {
     }
 
     /** @param afterRetry the answer if the first attempt took effect, and its response was lost */
-    private static void change(Supplier<Future<Void>> call, Class<? extends Exception> afterRetry) throws Exception {
+    private static void await(Future<Void> change, Class<? extends Exception> afterRetry) throws Exception {
         try {
-            call.get().get();
+            change.get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof TimeoutException && e.getMessage().contains(BROKEN_LINK)) {
-                change(call, afterRetry);
-            } else if (!afterRetry.isInstance(e.getCause())) {
+            if (!afterRetry.isInstance(e.getCause())) {
                 throw e;
             }
         }
