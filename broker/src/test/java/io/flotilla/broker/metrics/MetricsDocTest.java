@@ -14,16 +14,26 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds {@code docs/reference/metrics.md} to the registry: the same names, of the same types. Prometheus documents its own. */
+/**
+ * Holds {@code docs/reference/metrics.md} to the registry: the same names, of the same types. Prometheus documents its own. The pages
+ * that quote metrics may name only those that exist.
+ */
 class MetricsDocTest {
-    private static final Path PAGE = Path.of("..", "docs", "reference", "metrics.md");
+    private static final Path DOCS = Path.of("..", "docs");
+    private static final Pattern NAME = Pattern.compile("flotilla_\\w+");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z_]+)` \\| (\\w+) \\| \\S.*\\|$");
 
     /** Components register their metrics when a broker builds them. */
@@ -41,16 +51,8 @@ class MetricsDocTest {
         return metrics;
     }
 
-    @Test
-    void everyMetricIsOnThePageAndNothingElse() throws IOException, StartException {
-        SortedMap<String, String> documented = new TreeMap<>();
-        Matcher rows = ROW.matcher(Files.readString(PAGE));
-        while (rows.find()) {
-            assertThat(documented.put(rows.group(1), rows.group(2)))
-                    .as("documented twice: %s", rows.group(1))
-                    .isNull();
-        }
-        documented.keySet().removeIf(name -> name.startsWith("flotilla_registry_")); // another module's
+    /** Returns the type of each metric, by its name in a scrape. */
+    private static SortedMap<String, String> registeredTypes() throws IOException, StartException {
         Metrics metrics = metricsOfABroker();
         metrics.api("Produce").answered(1, 1, 1);
         metrics.api("Produce").failed();
@@ -63,7 +65,37 @@ class MetricsDocTest {
                 registered.put(name, snapshot instanceof HistogramSnapshot ? "histogram" : "gauge");
             }
         }
+        return registered;
+    }
+
+    @Test
+    void everyMetricIsOnThePageAndNothingElse() throws IOException, StartException {
+        SortedMap<String, String> documented = new TreeMap<>();
+        Matcher rows = ROW.matcher(Files.readString(DOCS.resolve("reference/metrics.md")));
+        while (rows.find()) {
+            assertThat(documented.put(rows.group(1), rows.group(2)))
+                    .as("documented twice: %s", rows.group(1))
+                    .isNull();
+        }
+        documented.keySet().removeIf(name -> name.startsWith("flotilla_registry_")); // another module's
+        SortedMap<String, String> registered = registeredTypes();
         registered.keySet().removeIf(name -> !name.startsWith("flotilla_") && !documented.containsKey(name));
         assertThat(documented).isEqualTo(registered);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"operate/troubleshooting.md", "reference/kafka-metrics.md"})
+    void pageNamesOnlyMetricsThatExist(String page) throws IOException, StartException {
+        Set<String> known = new TreeSet<>();
+        registeredTypes().forEach((name, type) -> {
+            known.add(name);
+            if (type.equals("histogram")) {
+                known.addAll(List.of(name + "_bucket", name + "_count", name + "_sum"));
+            }
+        });
+        String text = Files.readString(DOCS.resolve(page));
+        List<String> named =
+                NAME.matcher(text).results().map(MatchResult::group).toList();
+        assertThat(named).isNotEmpty().isSubsetOf(known);
     }
 }
