@@ -34,6 +34,11 @@ public final class Amounts {
 
     /** Returns a text such as {@code 1 replica} or {@code 2 replicas}. */
     public static String count(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
+        return count(count, noun, noun + "s");
+    }
+
+    /** For a noun whose plural is not formed with an s. */
+    public static String count(long count, String singular, String plural) {
+        return count + " " + (count == 1 ? singular : plural);
     }
 }

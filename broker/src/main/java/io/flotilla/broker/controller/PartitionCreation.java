@@ -13,6 +13,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.model.Counts;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterPartitionsRecord;
@@ -93,8 +94,8 @@ final class PartitionCreation {
         if (topic.count() <= existing.partitions()) {
             throw new Refusal(
                     ErrorCode.INVALID_PARTITIONS,
-                    "Topic '%s' has %d partitions; the new number must be larger, not %d"
-                            .formatted(topic.name(), existing.partitions(), topic.count()));
+                    "Topic '%s' has %s; the new number must be larger, not %d"
+                            .formatted(topic.name(), Counts.of(existing.partitions(), "partition"), topic.count()));
         }
         int more = topic.count() - existing.partitions();
         if (topic.assignments() == null) {
@@ -104,8 +105,10 @@ final class PartitionCreation {
         if (topic.assignments().size() != more) {
             throw new Refusal(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                    "%d partitions would be added, but %d have a replica assignment"
-                            .formatted(more, topic.assignments().size()));
+                    "%s would be added, but the request has %s"
+                            .formatted(
+                                    Counts.of(more, "partition"),
+                                    Counts.of(topic.assignments().size(), "replica assignment")));
         }
         return planner.assign(
                 existing.targets(),

@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.Counts;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
@@ -124,8 +125,12 @@ final class Reassignments {
         if (!mayResize && target.size() != now.origin().size()) {
             throw new Refusal(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "%s-%d has %d replicas; %d would change its replication factor, which the request forbids"
-                            .formatted(topic.name(), partition, now.origin().size(), target.size()));
+                    "%s-%d has %s; %d would change its replication factor, which the request forbids"
+                            .formatted(
+                                    topic.name(),
+                                    partition,
+                                    Counts.of(now.origin().size(), "replica"),
+                                    target.size()));
         }
         checkStayingBrokers(topic, partition, target.size());
         if (target.size() != now.origin().size()) {

@@ -1,2 +1,2 @@
-/** Identifiers that all packages of the broker share. Depends on none of them. */
+/** Identifiers and wording that all packages of the broker share. Depends on none of them. */
 package io.flotilla.broker.model;

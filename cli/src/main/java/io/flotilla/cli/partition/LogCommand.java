@@ -2,6 +2,7 @@ package io.flotilla.cli.partition;
 
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.cli.output.Json;
+import io.flotilla.client.Amounts;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.inspect.Dump;
 import io.flotilla.log.inspect.Fact;
@@ -147,13 +148,13 @@ public final class LogCommand implements Runnable {
     private void print(Verifier.Totals totals, boolean json) {
         if (!json) {
             out().printf(
-                            "%d partitions, %d segments, %d bytes, %d entries, %d records: %s%n",
-                            totals.partitions(),
-                            totals.segments(),
-                            totals.bytes(),
-                            totals.entries(),
-                            totals.records(),
-                            totals.damages() == 0 ? "no corruption" : totals.damages() + " corrupt ranges");
+                            "%s, %s, %s, %s, %s: %s%n",
+                            Amounts.count(totals.partitions(), "partition"),
+                            Amounts.count(totals.segments(), "segment"),
+                            Amounts.count(totals.bytes(), "byte"),
+                            Amounts.count(totals.entries(), "entry", "entries"),
+                            Amounts.count(totals.records(), "record"),
+                            totals.damages() == 0 ? "no corruption" : Amounts.count(totals.damages(), "corrupt range"));
             return;
         }
         Map<String, Object> object = new LinkedHashMap<>();

@@ -5,6 +5,7 @@ import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.PartitionName;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Listing;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.Reassignments;
 import io.flotilla.client.connection.KafkaClient;
@@ -96,8 +97,10 @@ public final class MoveCommand implements Runnable {
             if (polls % POLLS_PER_REPORT == 0) {
                 command.getErr()
                         .printf(
-                                "%d of %d partitions are still moving; `flotilla partition explain %s` shows how far one is%n",
-                                left.size(), partitions.size(), left.get(0).partition());
+                                "%d of %s still moving; `flotilla partition explain %s` shows how far one is%n",
+                                left.size(),
+                                Amounts.count(partitions.size(), "partition"),
+                                left.get(0).partition());
             }
             try {
                 Thread.sleep(POLL_MS);

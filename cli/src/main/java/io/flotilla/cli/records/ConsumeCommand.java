@@ -8,6 +8,7 @@ import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.PatientOutput;
 import io.flotilla.cli.output.TerminalWriter;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
@@ -192,8 +193,8 @@ public final class ConsumeCommand implements Runnable {
             }
         }
         if (!stopping && !reachedEnd && maxMessages != null && printed < maxMessages) {
-            throw new CommandException(
-                    "only " + printed + " of " + maxMessages + " records came before --timeout-ms was over");
+            throw new CommandException("only " + printed + " of " + Amounts.count(maxMessages, "record")
+                    + " came before --timeout-ms was over");
         }
     }
 

@@ -266,16 +266,15 @@ public final class ProduceCommand implements Runnable {
             try {
                 write(first, lines, producer);
             } catch (ClientException | CommandException e) {
-                throw new CommandException("%s%n%d of the %d lines read so far were written%n%s"
+                throw new CommandException("%s%n%d of the %s read so far were written%n%s"
                         .formatted(
                                 e.getMessage(),
                                 producer.acknowledged(),
-                                lines.count(),
+                                Amounts.count(lines.count(), "line"),
                                 MissingLines.describe(producer.unwritten(), producer.inDoubt(), linesTaken)));
             }
             long written = producer.acknowledged();
-            String records = written == 1 ? " record" : " records";
-            spec.commandLine().getErr().println("Wrote " + written + records + " to " + topic);
+            spec.commandLine().getErr().println("Wrote " + Amounts.count(written, "record") + " to " + topic);
         }
     }
 

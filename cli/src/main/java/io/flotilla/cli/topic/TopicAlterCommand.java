@@ -6,6 +6,7 @@ import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.partition.MoveCommand;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.connection.KafkaClient;
@@ -94,7 +95,9 @@ final class TopicAlterCommand implements Runnable {
         }
         settings.print(out);
         if (partitions != null) {
-            out.printf("Topic %s has %d partitions, %d of them new%n", topic, partitions, change.addedPartitions());
+            out.printf(
+                    "Topic %s has %s, %d of them new%n",
+                    topic, Amounts.count(partitions, "partition"), change.addedPartitions());
         }
         if (replicationFactor == null) {
             return;

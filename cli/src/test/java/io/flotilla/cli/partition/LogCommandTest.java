@@ -96,7 +96,7 @@ class LogCommandTest {
         Files.createSymbolicLink(broker.resolve("data"), directory);
         for (Path folder : new Path[] {broker, cluster}) {
             assertThat(flotilla("log", "verify", folder)).isZero();
-            assertThat(out()).startsWith("1 partitions").contains("no corruption");
+            assertThat(out()).startsWith("1 partition,").contains("no corruption");
             assertThat(flotilla("log", "dump", folder)).isZero();
             assertThat(out()).contains("raft-entry").doesNotContain("flotilla.log");
         }
@@ -158,7 +158,7 @@ class LogCommandTest {
     @Test
     void verifies() throws IOException {
         assertThat(flotilla("log", "verify", directory)).isZero();
-        assertThat(out()).isEqualTo("1 partitions, 1 segments, 172 bytes, 2 entries, 1 records: no corruption\n");
+        assertThat(out()).isEqualTo("1 partition, 1 segment, 172 bytes, 2 entries, 1 record: no corruption\n");
         try (RandomAccessFile file = new RandomAccessFile(segment().toFile(), "rw")) {
             file.seek(107);
             file.write(file.read() + 1);
@@ -166,7 +166,7 @@ class LogCommandTest {
         assertThat(flotilla("log", "verify", directory)).isEqualTo(1);
         assertThat(out())
                 .contains("DAMAGE  " + segment() + " at byte 88: CRC mismatch")
-                .contains("1 corrupt ranges");
+                .contains("1 corrupt range\n");
         assertThat(flotilla("log", "verify", directory, "--json")).isEqualTo(1);
         assertThat(new ObjectMapper()
                         .readTree(out().lines().findFirst().orElseThrow())

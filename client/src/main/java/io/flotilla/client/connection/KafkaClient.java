@@ -4,6 +4,7 @@ import static io.flotilla.client.Right.Operation.CREATE;
 import static io.flotilla.client.Right.Operation.DESCRIBE;
 import static io.flotilla.client.Right.Operation.WRITE;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;
 import io.flotilla.wire.frame.ApiKey;
@@ -371,8 +372,8 @@ public final class KafkaClient implements AutoCloseable {
                 MetadataResponse seen =
                         call(id, MetadataRequest.builder().topics(List.of()).build(), MetadataResponse.class);
                 if (seen.brokers().size() < count) {
-                    throw ClientException.network(
-                            "broker " + id + " knows of " + seen.brokers().size() + " brokers, not " + count);
+                    throw ClientException.network("broker " + id + " knows of "
+                            + Amounts.count(seen.brokers().size(), "broker") + ", not " + count);
                 }
             }
             if (addresses.size() < count) {
