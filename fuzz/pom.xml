@@ -20,6 +20,14 @@
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>schemas</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>iceberg</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>cli</artifactId>
+      <scope>test</scope>
+      <!-- With a logger, the targets would log for every input. -->
+      <exclusions><exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.24.0</version><scope>test</scope></dependency>
   </dependencies>
 

@@ -12,7 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An input is a schema, a line break and a payload. Each is refused with a reason or works, and a printed schema prints the same again. */
+/**
+ * An input is a schema, a line break and a payload. Each is refused with a reason or works, and a printed schema prints the same again. If
+ * the payload is a schema too, the lenient policy allows every change that the strict one does.
+ */
 public final class AvroAndJsonFuzzer {
     private AvroAndJsonFuzzer() {}
 
@@ -21,7 +24,8 @@ public final class AvroAndJsonFuzzer {
                         "{'type':'record','name':'R','fields':[{'name':'a','type':['null','R','string'],'default':null}]}\n\2\4\2a",
                         "{'type':'map','values':['double',{'type':'long','logicalType':'timestamp-millis'}]}\n\2\2a\2\2\0",
                         "{'type':'array','items':{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}}\n[1.5]",
-                        "{'properties':{'a':{'$ref':'#'},'b':{'pattern':'^(?=a)[a-z]{1,3}$'}},'anyOf':[{'multipleOf':2},{'enum':[1]}]}\n{'a':{'b':'a'}}")
+                        "{'properties':{'a':{'$ref':'#'},'b':{'pattern':'^(?=a)[a-z]{1,3}$'}},'anyOf':[{'multipleOf':2},{'enum':[1]}]}\n{'a':{'b':'a'}}",
+                        "{'properties':{'a':{'type':'number'},'b':{'type':'string'}}}\n{'properties':{'a':{'type':'integer'}}}")
                 .map(seed -> seed.replace('\'', '"').getBytes(StandardCharsets.ISO_8859_1))
                 .toList();
     }
@@ -40,7 +44,19 @@ public final class AvroAndJsonFuzzer {
             Fuzz.check(again.text().equals(schema.text()), "printing is not a fixed point");
             schema.problemsReading(again);
             use(schema, payload);
+            comparePolicies(schema, payload);
         }
+    }
+
+    private static void comparePolicies(Schema reader, String writerText) {
+        Schema writer;
+        try {
+            writer = Schemas.parse(new SchemaSource(reader.type(), writerText), SchemaLimits.DEFAULT);
+        } catch (InvalidSchemaException refused) {
+            return;
+        }
+        boolean lenient = reader.withLenientPolicy().problemsReading(writer).isEmpty();
+        Fuzz.check(lenient || !reader.problemsReading(writer).isEmpty(), "the lenient policy is stricter");
     }
 
     private static void use(Schema schema, String payload) {

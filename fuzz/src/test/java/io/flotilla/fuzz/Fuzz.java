@@ -14,6 +14,12 @@ public final class Fuzz {
     private static final Map<String, String> TARGETS = Map.ofEntries(
             Map.entry("requests", "io.flotilla.fuzz.RequestFuzzer"),
             Map.entry("generations", "io.flotilla.fuzz.GenerationFuzzer"),
+            Map.entry("saved-state", "io.flotilla.broker.tier.cluster.SavedStateFuzzer"),
+            Map.entry("log-files", "io.flotilla.fuzz.LogFileFuzzer"),
+            Map.entry("handshake", "io.flotilla.fuzz.HandshakeFuzzer"),
+            Map.entry("tokens", "io.flotilla.broker.security.authn.TokenFuzzer"),
+            Map.entry("client-files", "io.flotilla.cli.oauth.ClientFileFuzzer"),
+            Map.entry("dead-letters", "io.flotilla.client.queues.DeadLetterFuzzer"),
             Map.entry("batches", "io.flotilla.fuzz.BatchFuzzer"),
             Map.entry("protobuf-schemas", "io.flotilla.fuzz.ProtobufSchemaFuzzer"),
             Map.entry("protobuf-payloads", "io.flotilla.fuzz.ProtobufPayloadFuzzer"),

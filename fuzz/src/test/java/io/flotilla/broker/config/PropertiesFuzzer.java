@@ -2,21 +2,29 @@ package io.flotilla.broker.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.GroupKey;
+import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
 import io.flotilla.broker.config.read.TextLines;
 import io.flotilla.broker.config.read.UnreadableFileException;
+import io.flotilla.fuzz.Fuzz;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
-/** A properties file yields a configuration or a {@link ConfigException}; a topic setting is parsed or refused. */
+/** A properties file yields a configuration or a {@link ConfigException}; a topic's or group's setting is refused, or can be used. */
 public final class PropertiesFuzzer {
     private static final String FILE = "server.properties";
     private static final String MINIMAL = "node.id=1\nlog.dirs=/data\nlisteners=PLAINTEXT://127.0.0.1:9092\n";
+    private static final ConfigLayers DEFAULTS = new ConfigLayers(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
     private PropertiesFuzzer() {}
 
@@ -25,6 +33,7 @@ public final class PropertiesFuzzer {
         List<String> files = new ArrayList<>();
         BrokerProperties.all().values().forEach(property -> files.add(MINIMAL + line(property)));
         TopicProperties.all().values().forEach(topic -> files.add(line(topic.property())));
+        GroupKeys.all().values().forEach(key -> files.add(line(key.property())));
         files.add("""
                 node.id=1
                 log.dirs=/a,\\
@@ -51,6 +60,7 @@ public final class PropertiesFuzzer {
         try {
             List<PropertyFile.Entry> entries = PropertyFile.parse(TextLines.decode(input, FILE), FILE);
             entries.forEach(PropertiesFuzzer::parseAsTopicSetting);
+            entries.forEach(PropertiesFuzzer::parseAsGroupSetting);
             new ConfigReader(FILE).file(entries).finish();
         } catch (ConfigException | UnreadableFileException expected) {
             // The two ways to refuse a file.
@@ -65,6 +75,18 @@ public final class PropertiesFuzzer {
             }
         } catch (IllegalArgumentException expected) {
             // The one way to refuse a value.
+            return;
+        }
+        IcebergTopic iceberg = IcebergTopic.of(Map.of(entry.name(), entry.value()));
+        Fuzz.check(iceberg.tableName("topic", "default").matches("[^.].*\\.[^.]+"), "the table has no valid name");
+    }
+
+    private static void parseAsGroupSetting(PropertyFile.Entry entry) {
+        GroupKey<?> key = GroupKeys.find(entry.name());
+        if (key != null && key.problem(entry.value(), DEFAULTS).isEmpty()) {
+            Object inEffect = key.value(Map.of(key.name(), entry.value()), DEFAULTS);
+            Fuzz.check(
+                    Objects.equals(inEffect, key.property().parse(entry.value())), "another value is in effect");
         }
     }
 }
