@@ -79,7 +79,7 @@ class MirrorFromFlotillaTest extends MirrorScenario {
         assertThat(cluster.await(created)).isZero();
         DescribeMirrorsResponse.Partition report = awaitReport(List.of(OLD), each -> each.state() == STOPPED);
         assertThat(report.cause()).isEqualTo("longer-than-source");
-        assertThat(report.problem()).contains("holds 1 records", "offset 2");
+        assertThat(report.problem()).contains("holds 1 record that", "offset 2");
         assertThat(readCommitted(OLD)).containsExactly("0=a", "1=b", "2=only here");
     }
 }

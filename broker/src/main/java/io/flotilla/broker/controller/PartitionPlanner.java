@@ -8,6 +8,7 @@ import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.leaders.Liveness;
+import io.flotilla.broker.model.Counts;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashSet;
 import java.util.List;
@@ -118,9 +119,9 @@ final class PartitionPlanner {
         if (partitions > maxInCluster - state.partitionCount - planned) {
             throw new Refusal(
                     ErrorCode.POLICY_VIOLATION,
-                    "The cluster has %d partitions; with %d more it would exceed %s=%d"
+                    "The cluster has %s; with %d more it would exceed %s=%d"
                             .formatted(
-                                    state.partitionCount + planned,
+                                    Counts.of(state.partitionCount + planned, "partition"),
                                     partitions,
                                     BrokerProperties.MAX_PARTITIONS.name(),
                                     maxInCluster));

@@ -243,7 +243,7 @@ public final class Reconciler {
             } else if (peer.forgetful()) {
                 words.add("broker " + peer.node() + ", which has lost its data, to be readmitted");
             } else {
-                words.add("broker " + peer.node() + ", which lacks " + peer.lag() + " entries");
+                words.add("broker " + peer.node() + ", which lacks " + peer.lag() + (peer.lag() == 1 ? " entry" : " entries"));
             }
         }
         return words.toString();

@@ -1,5 +1,6 @@
 package io.flotilla.client.admin;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.ClusterState.Broker;
@@ -226,8 +227,8 @@ public final class ClusterInspector {
         }
         int unlisted = Math.max(reports.size(), brief ? unlisted(brokers, partitions) : 0);
         if (unlisted > 0) {
-            unread.add((brief ? "at least " : "") + unlisted
-                    + " partitions: their topics were just created or deleted, or the user may not describe them");
+            unread.add((brief ? "at least " : "") + Amounts.count(unlisted, "partition")
+                    + ": their topics were just created or deleted, or the user may not describe them");
         }
         return List.copyOf(partitions);
     }

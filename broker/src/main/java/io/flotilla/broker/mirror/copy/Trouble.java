@@ -1,6 +1,7 @@
 package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.broker.model.Counts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +96,7 @@ record Trouble(@Nullable String cause, String problem) {
         return end > adoptedAt
                 ? new Trouble(
                         "longer-than-source",
-                        "This partition holds " + (end - adoptedAt) + " records that the source lacks, from offset "
+                        "This partition holds " + Counts.of(end - adoptedAt, "record") + " that the source lacks, from offset "
                                 + adoptedAt + " on. Save them if you need them." + fix)
                 : new Trouble(
                         "shorter-than-source",

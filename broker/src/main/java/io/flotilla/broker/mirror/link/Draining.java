@@ -3,6 +3,7 @@ package io.flotilla.broker.mirror.link;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.model.Counts;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -109,7 +110,7 @@ final class Draining {
     private static @Nullable String obstacle(
             MirrorTopic mirror, List<Long> ends, List<Long> stable, MirrorPartitions local) {
         if (ends.size() != mirror.partitions()) {
-            return "the source has " + ends.size() + " partitions, and the mirror " + mirror.partitions();
+            return "the source has " + Counts.of(ends.size(), "partition") + ", and the mirror " + mirror.partitions();
         }
         for (int partition = 0; partition < ends.size(); partition++) {
             long end = ends.get(partition);

@@ -2,6 +2,7 @@ package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.model.Counts;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +38,8 @@ final class LateRecords {
 
     private static void report(Round round, String topic, long late) {
         if (late > 0) {
-            String reason = "the source has " + late
-                    + " offsets beyond the promotion, which this topic lacks; move or stop the source's producers";
+            String reason = "the source has " + Counts.of(late, "offset")
+                    + " beyond the promotion, which this topic lacks; move or stop the source's producers";
             round.notices().add(Notices.Kind.TOPIC, topic, reason);
             round.hazards().add(Hazards.Kind.LATE_RECORDS, topic, "topic " + topic + ": " + reason);
         }

@@ -4,6 +4,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.source.SourceCluster;
+import io.flotilla.broker.model.Counts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,7 @@ final class PromotionPreview {
         if (warnings.size() > MAX_GROUPS) {
             int more = warnings.size() - MAX_GROUPS;
             warnings.subList(MAX_GROUPS, warnings.size()).clear();
-            warnings.add(more + " more groups are still active at the source");
+            warnings.add(Counts.of(more, "more group") + " still active at the source");
         }
         Optional.ofNullable(groups.failures.get("*")).ifPresent(why -> warnings.add(UNKNOWN + why.getMessage()));
         return warnings;

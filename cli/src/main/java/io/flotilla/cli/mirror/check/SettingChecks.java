@@ -6,6 +6,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.mirror.rules.MirroredSettings;
 import io.flotilla.broker.mirror.rules.ShortTombstones;
 import io.flotilla.cli.mirror.check.Findings.Level;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.wire.frame.ErrorCode;
@@ -146,8 +147,8 @@ final class SettingChecks {
             findings.add(
                     Level.NOTE,
                     "min-insync-replicas",
-                    "min.insync.replicas=%s with %d replicas: here every write needs a majority, %d, whatever acks says."
-                            .formatted(text, factor, majority),
+                    "min.insync.replicas=%s with %s: here every write needs a majority, %d, whatever acks says."
+                            .formatted(text, Amounts.count(factor, "replica"), majority),
                     minimum < majority
                             ? "Plan maintenance so that a majority stays up."
                             : "A higher value also makes acks=all wait for more replicas; lower it unless you need that.",
