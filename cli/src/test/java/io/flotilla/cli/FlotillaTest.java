@@ -41,7 +41,7 @@ class FlotillaTest extends CommandFixture {
             cluster status --dir . -b 127.0.0.1:1    | --dir goes with none of
             cluster test -c retention.ms=1           | the final read needs every record
             cluster start --brokers 8                | --brokers must be 1 to 7, but was 8
-            cluster start --heap 512                 | '512' is less than 16 MB; write it with a unit
+            cluster start --heap 512                 | '512' is less than 16 MiB; write it with a unit
             cluster start --heap lots                | 'lots' is not a size
             cluster start --broke 1                  | Did you mean: --brokers?
             topic creat t                            | Did you mean: flotilla topic create

@@ -125,7 +125,7 @@ public final class Readiness {
     private void report(String what) {
         OpeningProgress opening = parts.replicas().opening();
         LOG.info(
-                "{}: {} of {} replicas opened, {} MB of logs checked, {} ms after the start",
+                "{}: {} of {} replicas opened, {} MiB of logs checked, {} ms after the start",
                 what,
                 opening.asked() - opening.waiting(),
                 opening.asked(),

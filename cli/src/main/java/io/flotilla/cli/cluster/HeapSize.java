@@ -26,7 +26,7 @@ public final class HeapSize implements ITypeConverter<String> {
         long mebibytes = bytes.toBigInteger().shiftRight(20).longValue();
         if (mebibytes < MIN_MEBIBYTES) {
             throw new TypeConversionException(
-                    "'" + text + "' is less than " + MIN_MEBIBYTES + " MB; write it with a unit, like 512m or 1GB");
+                    "'" + text + "' is less than " + MIN_MEBIBYTES + " MiB; write it with a unit, like 512m or 1GB");
         }
         return mebibytes + "m";
     }

@@ -70,7 +70,7 @@ public final class RemoteStorageProperties {
     public static final Property<Long> READ_BUFFER_BYTES = Property.longInteger("remote.storage.read.buffer.bytes")
             .range(1 << 10, Long.MAX_VALUE)
             .byDefault("67108864")
-            .doc("Heap for downloaded records. A partition that is being read takes 2 MB, or up to half of it with"
+            .doc("Heap for downloaded records. A partition that is being read takes 2 MiB, or up to half of it with"
                     + " read-ahead; when the buffer is full, partitions take turns.");
 
     public static final Property<Integer> READ_TIMEOUT_MS = Property.integer("remote.storage.read.timeout.ms")
