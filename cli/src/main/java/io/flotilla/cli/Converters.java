@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -31,7 +32,7 @@ final class Converters {
         argumentTypes(root).filter(Class::isEnum).distinct().forEach(type -> addEnum(root, type));
         root.registerConverter(ProduceCommand.Acks.class, ProduceCommand.Acks::of)
                 .registerConverter(PartitionName.class, PartitionName::of)
-                .registerConverter(Instant.class, new TimeArgument(Clock.systemDefaultZone()));
+                .registerConverter(Instant.class, new TimeArgument(Clock.system(ZoneId.systemDefault())));
     }
 
     private static <T> void add(CommandLine root, Class<T> primitive, Class<T> boxed, ITypeConverter<T> converter) {

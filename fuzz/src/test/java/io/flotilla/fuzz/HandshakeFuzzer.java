@@ -34,8 +34,8 @@ public final class HandshakeFuzzer {
     private static void negotiate(byte[] response) {
         BrokerVersions versions;
         try {
-            versions =
-                    new BrokerVersions(ApiVersionsResponse.read(Unpooled.wrappedBuffer(response), API_VERSIONS_VERSION));
+            versions = new BrokerVersions(
+                    ApiVersionsResponse.read(Unpooled.wrappedBuffer(response), API_VERSIONS_VERSION));
         } catch (MalformedMessageException refused) {
             return;
         }

@@ -243,7 +243,8 @@ public final class Reconciler {
             } else if (peer.forgetful()) {
                 words.add("broker " + peer.node() + ", which has lost its data, to be readmitted");
             } else {
-                words.add("broker " + peer.node() + ", which lacks " + peer.lag() + (peer.lag() == 1 ? " entry" : " entries"));
+                words.add("broker " + peer.node() + ", which lacks " + peer.lag()
+                        + (peer.lag() == 1 ? " entry" : " entries"));
             }
         }
         return words.toString();

@@ -85,8 +85,7 @@ public final class PropertiesFuzzer {
         GroupKey<?> key = GroupKeys.find(entry.name());
         if (key != null && key.problem(entry.value(), DEFAULTS).isEmpty()) {
             Object inEffect = key.value(Map.of(key.name(), entry.value()), DEFAULTS);
-            Fuzz.check(
-                    Objects.equals(inEffect, key.property().parse(entry.value())), "another value is in effect");
+            Fuzz.check(Objects.equals(inEffect, key.property().parse(entry.value())), "another value is in effect");
         }
     }
 }

@@ -129,7 +129,8 @@ final class ExamplesTest {
                 .run()
                 .orFail()
                 .output();
-        assertThat(output).contains(last("(?s)```text\n(.*?)```", readme).lines().toList());
+        assertThat(output)
+                .contains(last("(?s)```text\n(.*?)```", readme).lines().toList());
         return output;
     }
 

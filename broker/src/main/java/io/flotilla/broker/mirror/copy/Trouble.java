@@ -96,8 +96,9 @@ record Trouble(@Nullable String cause, String problem) {
         return end > adoptedAt
                 ? new Trouble(
                         "longer-than-source",
-                        "This partition holds " + Counts.of(end - adoptedAt, "record") + " that the source lacks, from offset "
-                                + adoptedAt + " on. Save them if you need them." + fix)
+                        "This partition holds " + Counts.of(end - adoptedAt, "record")
+                                + " that the source lacks, from offset " + adoptedAt
+                                + " on. Save them if you need them." + fix)
                 : new Trouble(
                         "shorter-than-source",
                         "The source copied this partition up to offset " + adoptedAt + ", but it now ends at " + end

@@ -61,8 +61,9 @@ public final class TokenFuzzer {
     private static void checkGroups(SaslStep step, Map<String, Object> claims) {
         if (step instanceof SaslStep.Success login) {
             Object claim = claims.getOrDefault("groups", List.of());
-            List<?> named =
-                    claim instanceof List<?> list ? list : Stream.ofNullable(claim).toList();
+            List<?> named = claim instanceof List<?> list
+                    ? list
+                    : Stream.ofNullable(claim).toList();
             Fuzz.check(
                     new HashSet<Object>(login.groups().names()).equals(new HashSet<Object>(named)),
                     "the login's groups are not the token's");
