@@ -1,5 +1,10 @@
 package io.flotilla.itests.real;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -97,6 +103,18 @@ final class Load implements AutoCloseable {
     /** What was not acknowledged, and why. */
     synchronized List<String> failures() {
         return List.copyOf(failures);
+    }
+
+    /** Fails unless every record was acknowledged, and the topic holds exactly those, in order. Call it once closed. */
+    void assertStored(Clients clients) {
+        assertThat(failures()).isEmpty();
+        Map<Integer, List<Long>> stored = clients.consumeAll(topic).stream()
+                .collect(groupingBy(
+                        ConsumerRecord::partition, mapping(record -> Long.parseLong(record.value()), toList())));
+        assertThat(stored)
+                .hasSize(partitions)
+                .isEqualTo(acknowledged().stream()
+                        .collect(groupingBy(Acknowledged::partition, mapping(Acknowledged::number, toList()))));
     }
 
     /** The 99th percentile of the latency of a range of {@link #acknowledged}. */

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.metadata.Feature;
-import io.flotilla.itests.real.Load.Acknowledged;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Brokers of the previous release and of the present code in one cluster, under load. */
+/** Brokers of the first release and of the present code in one cluster, under load. */
 @Tag("full")
 final class RollingUpgradeTest {
     /** The broker would write a metadata snapshot after every change, if the levels allowed it. */
@@ -204,19 +201,7 @@ final class RollingUpgradeTest {
     }
 
     private void assertNothingAcknowledgedIsLost() throws Exception {
-        assertThat(load.failures()).isEmpty();
         assertThat(get(admin.listTopics().names())).containsExactlyInAnyOrderElementsOf(topics);
-        Map<Integer, List<Long>> found = new HashMap<>();
-        for (ConsumerRecord<String, String> record : clients.consumeAll(TOPIC)) {
-            found.computeIfAbsent(record.partition(), partition -> new ArrayList<>())
-                    .add(Long.parseLong(record.value()));
-        }
-        Map<Integer, List<Long>> acknowledged = new HashMap<>();
-        for (Acknowledged record : load.acknowledged()) {
-            acknowledged
-                    .computeIfAbsent(record.partition(), partition -> new ArrayList<>())
-                    .add(record.number());
-        }
-        assertThat(found).hasSize(PARTITIONS).isEqualTo(acknowledged);
+        load.assertStored(clients);
     }
 }
