@@ -54,7 +54,9 @@ final class FixtureTest {
             }
             if (formatVersion >= BackupFixture.SINCE_FORMAT) {
                 new BackupFixture(cluster.bootstrap()).assertWhole();
-                new QueueFixture(clients).assertWhole();
+            }
+            if (formatVersion >= SettingsFixture.SINCE_FORMAT) {
+                new SettingsFixture(clients).assertWhole();
             }
             if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
                 schemas.assertWhole();

@@ -39,6 +39,7 @@ final class FixtureWriter {
             if (commit == null) {
                 properties.putAll(MirrorFixture.properties(source));
                 properties.putAll(schemas.properties());
+                properties.putAll(SettingsFixture.properties());
                 properties.put("remote.storage.backup.interval.ms", "500");
                 properties.put("remote.storage.delete.delay.ms", "86400000");
             }
@@ -53,7 +54,7 @@ final class FixtureWriter {
                 new FeatureFixture(clients).write();
                 mirrors.writeFirstHalf(source);
                 new SubscriptionFixture(clients).write();
-                new QueueFixture(clients).write();
+                new SettingsFixture(clients).write();
                 schemas.write();
                 new BackupFixture(cluster.bootstrap()).write();
             }
@@ -68,7 +69,7 @@ final class FixtureWriter {
             if (commit == null) {
                 mirrors.writeSecondHalf(source);
                 mirrors.assertWhole();
-                new QueueFixture(clients).assertWhole();
+                new SettingsFixture(clients).assertWhole();
                 new BackupFixture(cluster.bootstrap()).assertWhole();
                 new StreamsFixture(clients).write();
                 new StreamsFixture(clients).assertWhole();
