@@ -57,17 +57,19 @@ final class ProgressFindings {
         boolean steady = follower.up()
                 && follower.state() == ReplicationState.REPLICATE.ordinal()
                 && (then == null || behind == 0 || then.matchIndex() < follower.matchIndex());
-        if (behind > 0 && !steady) {
-            findings.add(new Finding(
-                    "Broker %d lacks %s: it is known to hold the log up to index %d of %d, and %s."
-                            .formatted(
-                                    follower.brokerId(),
-                                    Words.entries(behind),
-                                    follower.matchIndex(),
-                                    now.authority().lastIndex(),
-                                    reason(follower)),
-                    null));
+        if (behind <= 0 || steady) {
+            return;
         }
+        // Each leader starts counting at 0, so 0 says nothing about the follower's log.
+        String progress = follower.matchIndex() == 0
+                ? "has confirmed no entry to this leader yet"
+                : "lacks %s: it is known to hold the log up to index %d of %d"
+                        .formatted(
+                                Words.entries(behind),
+                                follower.matchIndex(),
+                                now.authority().lastIndex());
+        findings.add(
+                new Finding("Broker %d %s, and %s.".formatted(follower.brokerId(), progress, reason(follower)), null));
     }
 
     private static String reason(Follower follower) {
