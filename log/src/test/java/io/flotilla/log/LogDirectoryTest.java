@@ -225,6 +225,9 @@ class LogDirectoryTest {
         close(openLog(directory, longest));
         Path stray = directory.logs().setAside(longest, "");
         assertThat(stray.getFileName().toString()).hasSize(255).endsWith("-stray");
+        assertThat(stray.getFileName().toString())
+                .as("a name that no other partition can choose at the same time")
+                .contains("x-1000.");
         close(directory);
     }
 

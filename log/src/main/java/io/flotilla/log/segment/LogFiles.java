@@ -417,11 +417,15 @@ public final class LogFiles {
         return retired;
     }
 
-    /** A name for the retired directory: {@code <name>.<topic id>[.<number>]<suffix>}, the name cut to fit. */
+    /**
+     * A name for the retired directory: {@code <topic>-<partition>.<topic id>[.<number>]<suffix>}. Only the topic is cut to fit,
+     * because several threads retire a topic's partitions at once and must not choose the same name.
+     */
     private Path freeName(String suffix) throws IOException {
         for (int number = 0; ; number++) {
-            String ending = "." + Ids.format(id.topicId()) + (number == 0 ? "" : "." + number) + suffix;
-            String name = id.directoryName();
+            String ending =
+                    "-" + id.partition() + "." + Ids.format(id.topicId()) + (number == 0 ? "" : "." + number) + suffix;
+            String name = id.topic();
             String start = name.substring(0, Math.min(name.length(), MOST_NAME_LENGTH - ending.length()));
             Path path = logDirectory.resolve(start + ending);
             if (!files.exists(path)) {
