@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -170,6 +171,17 @@ public final class Client implements AutoCloseable {
 
     public <R> R send(ApiMessage request, int version, Class<R> type) {
         return start(request, version).await(type);
+    }
+
+    /** Repeats a request while the broker asks for a retry. Only the last answer is compared. */
+    public <R> void sendWithRetries(ApiMessage request, Class<R> type, Predicate<R> needsRetry) {
+        await("the broker stops asking for a retry", () -> {
+            boolean retry = needsRetry.test(send(request, type));
+            if (retry) {
+                transcript.remove(transcript.size() - 1);
+            }
+            return !retry;
+        });
     }
 
     /** Sends a request that may block. Its answer is compared in this step, which waits for it at its end if the script has not. */

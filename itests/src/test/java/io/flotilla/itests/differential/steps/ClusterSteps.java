@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -23,9 +24,11 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Asks about the cluster, and for changes of it that are refused or change nothing. */
 public final class ClusterSteps implements Family {
@@ -139,15 +142,22 @@ public final class ClusterSteps implements Family {
                         .setName("CONTROLLER")
                         .setHost("127.0.0.1")
                         .setPort(client.port()));
-        client.anyUser().send(request);
+        client.anyUser()
+                .sendWithRetries(request, AddRaftVoterResponseData.class, answer -> isElecting(answer.errorCode()));
     }
 
     private static void removeVoter(Client client) {
-        client.anyUser()
-                .send(new RemoveRaftVoterRequestData()
-                        .setClusterId(clusterId(client))
-                        .setVoterId(client.dice().oneOf(Endpoint.NODE_ID, 2, -1))
-                        .setVoterDirectoryId(Topics.UNKNOWN_ID));
+        client.anyUser();
+        var request = new RemoveRaftVoterRequestData()
+                .setClusterId(clusterId(client))
+                .setVoterId(client.dice().oneOf(Endpoint.NODE_ID, 2, -1))
+                .setVoterDirectoryId(Topics.UNKNOWN_ID);
+        client.sendWithRetries(request, RemoveRaftVoterResponseData.class, answer -> isElecting(answer.errorCode()));
+    }
+
+    /** Kafka's controller resigns after an unknown operation on a setting, which any sequence may have just sent. */
+    private static boolean isElecting(short errorCode) {
+        return errorCode == Errors.NOT_LEADER_OR_FOLLOWER.code();
     }
 
     private static void electLeaders(Client client) {
