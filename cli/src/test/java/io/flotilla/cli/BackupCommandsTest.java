@@ -101,6 +101,8 @@ class BackupCommandsTest extends CommandFixture {
         assertThat(run("backup verify")).isOne();
         assertThat(run("topic create state -c backup.enable=true")).isOne();
         assertThat(err()).contains("needs an object store");
+        assertThat(run("cluster config set log.backup.enable=true")).isOne();
+        assertThat(err()).contains("log.backup.enable=true needs an object store");
     }
 
     private String page() throws IOException {

@@ -157,7 +157,10 @@ final class ConfigChanges {
                             .forEach(name -> Refusal.unlessFormat(name, 4, state.features));
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
-                default -> rules.checkBroker(before, after);
+                default -> {
+                    rules.checkBroker(before, after);
+                    new TieringRules(layers, state.features).checkBrokers(before, after);
+                }
             }
             ProtectionRules.check(after, state.features);
             NewSettings added = new NewSettings(resource, before, after);

@@ -13,6 +13,7 @@ import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicNames;
@@ -39,10 +40,7 @@ public final class TieringRules {
      */
     public void check(String topic, Map<String, String> before, Map<String, String> after) {
         if (asksForBackup(after) && !asksForBackup(before)) {
-            require(
-                    layers.value(RemoteStorageProperties.ENABLE),
-                    "backup.enable=true needs an object store. Set remote.log.storage.system.enable=true and remote.storage.url on"
-                            + " every broker first");
+            requireStore(TopicProperties.BACKUP.name());
             require(
                     !TopicNames.isInternal(topic),
                     "The internal topic " + topic
@@ -69,6 +67,26 @@ public final class TieringRules {
         Tiering tiering = Tiering.of(after, layers);
         checkCopyLag(after, TopicProperties.COPY_LAG_MS, LOCAL_RETENTION_MS, tiering.localRetentionMs());
         checkCopyLag(after, TopicProperties.COPY_LAG_BYTES, LOCAL_RETENTION_BYTES, tiering.localRetentionBytes());
+    }
+
+    /**
+     * Checks a change of brokers' settings, each of which {@link ConfigRules} has accepted.
+     *
+     * @throws Refusal if it turns on backups that nothing would store
+     */
+    public void checkBrokers(Map<String, String> before, Map<String, String> after) {
+        String name = UploadProperties.BACKUP.name();
+        String value = after.get(name);
+        if (value != null && !value.equals(before.get(name)) && UploadProperties.BACKUP.parse(value)) {
+            requireStore(name);
+        }
+    }
+
+    private void requireStore(String setting) {
+        require(
+                layers.value(RemoteStorageProperties.ENABLE),
+                setting + "=true needs an object store. Set remote.log.storage.system.enable=true and"
+                        + " remote.storage.url on every broker first");
     }
 
     private boolean asksForBackup(Map<String, String> topic) {
