@@ -57,7 +57,7 @@ class SlowDiskTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 4, 5, 8, 11})
+    @ValueSource(ints = {4, 5, 6, 8, 11})
     void aPartOfABatchIsNeitherReportedNorRecovered(int failingWrite) throws IOException {
         appendSlowly(false, fullFrom(failingWrite));
         assertThat(fixture.log.durableIndex()).isBetween(1L, BATCHES - 1L);

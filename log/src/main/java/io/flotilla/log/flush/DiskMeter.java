@@ -21,6 +21,9 @@ final class DiskMeter {
     private static final long FIRST_BUDGET = 6 << 20;
     private static final long MAX_BUDGET = 256 << 20;
 
+    /** The first budget is a guess that can cost a slow disk seconds, so rounds start smaller. */
+    private static final long FIRST_PROVEN_BYTES = 512 << 10;
+
     private static final long SMALL_ROUND_BYTES = 64 << 10;
     private static final int SMALL_ROUND_SYNCS = 16;
 
@@ -45,6 +48,9 @@ final class DiskMeter {
     private long rounds;
     private int fullRounds;
     private long plannedBytes;
+
+    /** Four times the largest round that ended in time, and at least {@link #FIRST_PROVEN_BYTES}. No round is larger. */
+    private long provenBytes = FIRST_PROVEN_BYTES;
 
     /** Guards the fields below, which {@link #sample} shares with the rounds. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -74,7 +80,7 @@ final class DiskMeter {
         if (!rules.boundsFlushRounds()) {
             return Long.MAX_VALUE;
         }
-        return isProbing() ? MIN_BUDGET : budget;
+        return isProbing() ? MIN_BUDGET : Math.min(budget, provenBytes);
     }
 
     private boolean isProbing() {
@@ -164,6 +170,9 @@ final class DiskMeter {
         long fitting = (long) ((double) bytes * roundNanos() / Math.max(1, tookNanos));
         long next = tookNanos > roundNanos() ? clamp(fitting, before / 4, before) : clamp(fitting, before, before * 2);
         budget = clamp(next, MIN_BUDGET, MAX_BUDGET);
+        if (tookNanos <= roundNanos()) {
+            provenBytes = Math.max(provenBytes, 4 * bytes);
+        }
     }
 
     /** How long a full round should take. */

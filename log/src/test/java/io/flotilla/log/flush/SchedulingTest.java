@@ -139,6 +139,26 @@ class SchedulingTest {
     }
 
     @Test
+    void theFirstRoundsOfASlowDiskAreShort() {
+        bytesPerSecond = MB;
+        end = now + 60 * SECOND;
+        Writer votes = new Writer(Priority.VOTES, 0);
+        votes.servedAt = now;
+        flusher.markDirty(new Writer(Priority.RECORDS, FLOOD));
+        flusher.markDirty(votes);
+        tasks.runAll();
+        assertThat(votes.longestWait).isBetween(1L, SECOND);
+    }
+
+    @Test
+    void theFirstRoundsGrowAlthoughSyncsAreSlow() {
+        syncNanos = 100 * MS;
+        List<Writer> flood = floods(1, Priority.RECORDS);
+        run(flood);
+        assertThat(shareOf(flood)).isGreaterThan(0.75);
+    }
+
+    @Test
     void backgroundWorkIsLimitedOnlyAroundSaturation() {
         BackgroundPace pace = new BackgroundPace(() -> now);
         run(List.of(new Writer(Priority.RECORDS, MB)));
