@@ -67,7 +67,6 @@ enum WrongVariant {
             VOTE_FOR_SHORTER_LOGS,
             TWO_VOTES_IN_A_TERM,
             IN_SYNC_WITHOUT_CATCHING_UP,
-            STALE_LOG_REJOINS,
             LOG_NOT_SYNCED,
             DIRECTORIES_NOT_SYNCED,
             FETCH_BEYOND_THE_HIGH_WATERMARK,
