@@ -40,7 +40,8 @@ class DiskRatchetTest {
         log.append(batch, BATCHES);
 
         assertThat(log.durable()).isEqualTo(log.log().lastIndex());
-        long pieces = bytes() / (4 << 20) + 1;
+        // A new directory's first rounds are smaller, which costs one more.
+        long pieces = bytes() / (4 << 20) + 2;
         assertThat(files.syncs()).as("one per 4 MB").isLessThanOrEqualTo(pieces);
         assertThat(files.writes())
                 .as("one per sync, and two spills to both index files")
