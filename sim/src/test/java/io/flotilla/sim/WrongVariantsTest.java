@@ -57,9 +57,10 @@ class WrongVariantsTest {
     @ParameterizedTest
     @CsvSource({
         "PRODUCERS_KEPT_AT_PROMOTION, 1, refuses sequence 0 of standby-writer",
-        "TRUNCATION_FOLLOWED, 28, before and after a truncation"
+        "TRUNCATION_FOLLOWED, 28, before and after a truncation",
+        "STALE_LOG_REJOINS, 377, RESURRECTED"
     })
-    void isCaughtWithTwoClusters(WrongVariant wrong, long seed, String finding) {
+    void isCaughtByAKnownSeed(WrongVariant wrong, long seed, String finding) {
         assertThat(Simulation.run(wrong.options(seed), wrong.variant).failure()).hasMessageContaining(finding);
         assertThat(Simulation.run(wrong.options(seed)).failure()).isNull();
     }
