@@ -314,6 +314,20 @@ public final class SimDisk {
         return isEmpty ? "an empty disk" : "a disk again that it had before";
     }
 
+    /** Returns a snapshot of the volume, which holds what a power loss would leave now. */
+    public MemoryFileSystem snapshot() {
+        MemoryFileSystem snapshot = files.copy();
+        snapshot.powerLoss(random);
+        return snapshot;
+    }
+
+    /** Rolls the volume back to a snapshot, while the broker is down. */
+    public void restore(MemoryFileSystem snapshot) {
+        files = snapshot.copy();
+        files.setFaults(this::before);
+        heal();
+    }
+
     private void before(Operation operation, Path path) throws IOException {
         SimProcess process = world.current();
         if (process != null && !process.isAlive()) {

@@ -51,6 +51,16 @@ final class MemoryFile {
 
     long modifiedMs = Long.MAX_VALUE;
 
+    MemoryFile copy() {
+        MemoryFile copy = new MemoryFile();
+        copy.visible.write(0, visible.bytes, 0, visible.size);
+        copy.durable.write(0, durable.bytes, 0, durable.size);
+        copy.pending.addAll(pending);
+        copy.spoilt.addAll(spoilt);
+        copy.modifiedMs = modifiedMs;
+        return copy;
+    }
+
     long size() {
         return visible.size;
     }

@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -141,6 +142,45 @@ public final class MemoryFileSystem implements FileSystem {
     /** Has the disk not give the page around a position any more, until all of that is written anew. */
     public synchronized void spoil(Path path, long position) throws IOException {
         file(path).spoil(position);
+    }
+
+    /** Returns an independent disk with the same files, synced and unsynced, and without faults, handles or a limit. */
+    public synchronized MemoryFileSystem copy() {
+        MemoryFileSystem copy = new MemoryFileSystem();
+        copy.nameOrder = nameOrder;
+        copy.protectsOpenFiles = protectsOpenFiles;
+        copy.clock = clock;
+        copy.boots = boots;
+        copy.fill(copy.root, root, new IdentityHashMap<>());
+        return copy;
+    }
+
+    private Directory fill(Directory copy, Directory original, IdentityHashMap<Object, Object> copies) {
+        original.visible.forEach((name, node) -> copy.visible.put(name, copyOf(node, copies)));
+        original.durable.forEach((name, node) -> copy.durable.put(name, copyOf(node, copies)));
+        for (NameChange change : original.pending) {
+            copy.pending.add(new NameChange(change.removed(), change.added(), copyOf(change.node(), copies)));
+        }
+        return copy;
+    }
+
+    private Object copyOf(Object node, IdentityHashMap<Object, Object> copies) {
+        if (!copies.containsKey(node)) {
+            copies.put(
+                    node,
+                    node instanceof MemoryFile file ? file.copy() : fill(new Directory(), (Directory) node, copies));
+        }
+        return copies.get(node);
+    }
+
+    /** Returns all files below a directory, by name. */
+    public synchronized List<Path> files(Path path) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (Map.Entry<String, Object> entry : directory(path).visible.entrySet()) {
+            Path child = path.resolve(entry.getKey());
+            found.addAll(entry.getValue() instanceof Directory ? files(child) : List.of(child));
+        }
+        return found;
     }
 
     /** Ends the life of all handles and locks, as if the process had been killed. What was written stays. */
