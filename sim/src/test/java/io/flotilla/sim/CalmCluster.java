@@ -60,6 +60,11 @@ final class CalmCluster {
         variant = new Variant(rules, UnaryOperator.identity(), Variant.SAFE_DRIFT);
     }
 
+    /** Brokers that start from now on are of this variant. */
+    void runAs(Variant newVariant) {
+        variant = newVariant;
+    }
+
     /** Brokers that start from now on have disks like those of Windows. */
     void runOnWindows() {
         variant = Variant.WINDOWS;

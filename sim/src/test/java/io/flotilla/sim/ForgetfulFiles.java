@@ -25,6 +25,16 @@ final class ForgetfulFiles extends WrappedFileSystem {
         this.believesFailures = believesFailures;
     }
 
+    /** A disk on which the broker never finds the marker files of this name. */
+    static FileSystem overlooking(FileSystem disk, String marker) {
+        return new WrappedFileSystem(disk) {
+            @Override
+            public boolean exists(Path path) throws IOException {
+                return !path.endsWith(marker) && files.exists(path);
+            }
+        };
+    }
+
     @Override
     public FileHandle open(Path file, Access access) throws IOException {
         return new Handle(file, files.open(file, access));

@@ -41,6 +41,7 @@ enum WrongVariant {
     VOTES_NOT_SYNCED(path -> path.endsWith("hard-state.journal"), true, true),
     DIRECTORIES_NOT_SYNCED(path -> false, false, true),
     FAILED_SYNC_TRIED_AGAIN(path -> false, true, false),
+    CACHED_WRITES_TRUSTED(Rules.ALL, files -> ForgetfulFiles.overlooking(files, "write-caching")),
     FETCH_BEYOND_THE_HIGH_WATERMARK(WrongServing.FETCH_BEYOND_THE_HIGH_WATERMARK),
     ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.ACKNOWLEDGED_BEFORE_COMMIT),
     REPETITION_ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.REPETITION_ACKNOWLEDGED_BEFORE_COMMIT),

@@ -44,10 +44,12 @@ public final class Oracle {
     private final Map<Integer, SimBroker> machines = new HashMap<>();
     private final Set<Long> producerIds = new HashSet<>();
     private final ImageCheck images;
+    private final PromiseOracle promises;
 
     public Oracle(SimWorld world) {
         this.world = world;
         this.images = new ImageCheck(world);
+        this.promises = new PromiseOracle(world);
     }
 
     /** What all replicas of a partition agree on. */
@@ -182,6 +184,9 @@ public final class Oracle {
             newest.put(replica.name(), truth);
             before = new Seen(machine, replica, truth);
             seen.put(replica, before);
+            if (!truth.exempt) {
+                promises.opened(machine, replica);
+            }
         }
         return before;
     }
@@ -293,6 +298,7 @@ public final class Oracle {
         before.committed = now;
         if (replica.group().core().role() == Role.LEADER && !replica.isFailed()) {
             checkDurable(machine, replica, now);
+            promises.committed(machine, replica, now);
         }
         truth.highWatermark = Math.max(truth.highWatermark, log.offsetAfter(now));
     }

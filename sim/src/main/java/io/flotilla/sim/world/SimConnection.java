@@ -108,6 +108,9 @@ final class SimConnection implements Connection {
         }
         frame.release();
         if (bytes != null) {
+            if (!accepted) {
+                process.sent(Unpooled.wrappedBuffer(bytes));
+            }
             pendingBytes += bytes.length;
             full |= pendingBytes > HIGH_WATER_BYTES;
             outgoing.add(bytes);

@@ -7,6 +7,9 @@ import io.flotilla.broker.env.Network;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.wire.frame.Frames;
+import io.flotilla.wire.message.PeerFrameRequest;
+import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -39,6 +42,7 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
     private Coroutine running;
 
     private Runnable observer = () -> {};
+    private Consumer<ByteBuf> frameObserver = frame -> {};
     private SimLoop lastLoop;
     private long handOvers;
     private long wakeUps;
@@ -82,6 +86,18 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
     /** Told after each turn of a loop and each blocking task. */
     public void observe(Runnable newObserver) {
         observer = newObserver;
+    }
+
+    /** The observer gets the payload of each {@link PeerFrameRequest} that this process sends. */
+    public void observeFrames(Consumer<ByteBuf> newObserver) {
+        frameObserver = newObserver;
+    }
+
+    void sent(ByteBuf request) {
+        if (request.isReadable(Short.BYTES) && request.getShort(0) == PeerFrameRequest.API_KEY) {
+            short version = Frames.readRequestHeader(request).requestApiVersion();
+            frameObserver.accept(PeerFrameRequest.read(request, version).payload());
+        }
     }
 
     /** The ports a broker or client in this process runs on. */
