@@ -60,4 +60,5 @@ response
     txnFirstOffset   int64    = -1 tag 3
     txnAgeMs         int64    = -1 tag 4
     storeProblem     string?  = null tag 5   # why the broker cannot use the object store, if the partition is tiered
+    electionCause    string?  = null tag 10  # why it was elected, or has no leader; null if it follows one
   omitted            int32 tag 0     # how many replicas a brief answer leaves out

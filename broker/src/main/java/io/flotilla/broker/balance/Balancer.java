@@ -118,7 +118,7 @@ public final class Balancer {
     /** A broker that is not active gives up the leadership of the metadata too. */
     private static boolean handsOver(Replica log, BalanceState state) {
         return state.stateOf(log.leaderId()) != BrokerState.ACTIVE
-                && log.group().handOver(voter -> state.stateOf(voter) == BrokerState.ACTIVE);
+                && log.group().handOver(voter -> state.stateOf(voter) == BrokerState.ACTIVE, "it is being drained");
     }
 
     private CompletableFuture<Void> round(Replica log, boolean requested, boolean urgent) {

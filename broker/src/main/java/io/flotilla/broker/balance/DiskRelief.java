@@ -159,7 +159,7 @@ public final class DiskRelief {
      */
     public static void handOver(Replica replica, Set<Integer> brokers) {
         String problem = problem(replica, brokers);
-        if (problem != null && replica.group().handOver(brokers::contains)) {
+        if (problem != null && replica.group().handOver(brokers::contains, "its log directory " + problem)) {
             LOG.info(
                     "{}: {} {}; another broker is to lead",
                     replica.name(),

@@ -34,12 +34,12 @@ public final class RoomyTransfer implements LeaderTransfer {
     }
 
     @Override
-    public CompletableFuture<ErrorCode> transfer(PartitionId partition, int from, int to) {
+    public CompletableFuture<ErrorCode> transfer(PartitionId partition, int from, int to, String reason) {
         // A slow disk must not block maintenance or a decommission.
         boolean slowToo = metadata.image().balance().stateOf(from) != BrokerState.ACTIVE;
         return hasRoom(partition, to, slowToo)
                 .thenCompose(has -> has
-                        ? transfer.transfer(partition, from, to)
+                        ? transfer.transfer(partition, from, to, reason)
                         : CompletableFuture.completedFuture(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE));
     }
 

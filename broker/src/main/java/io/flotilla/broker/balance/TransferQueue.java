@@ -61,7 +61,8 @@ public final class TransferQueue {
     private void next() {
         Transfer next = waiting.poll();
         if (next != null) {
-            transfer.transfer(next.id(), next.partition().leader(), next.to())
+            String reason = "the balancer asked for it (" + next.reason().label() + ")";
+            transfer.transfer(next.id(), next.partition().leader(), next.to(), reason)
                     .thenAcceptAsync(result -> ended(next, result), loop);
         } else if (--workers == 0 && succeeded > 0) {
             LOG.info("The balancer transferred {} of {} planned leaderships", succeeded, planned);

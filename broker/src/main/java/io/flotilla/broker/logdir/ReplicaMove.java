@@ -195,7 +195,9 @@ final class ReplicaMove {
 
     /** Has another replica lead, so that the partition can be used while this one is closed. */
     private void standBack() {
-        CompletableFuture.supplyAsync(() -> replica.group().handOver(), replica.loop())
+        CompletableFuture.supplyAsync(
+                        () -> replica.group().handOver(node -> true, "its replica moves to another disk"),
+                        replica.loop())
                 .thenAcceptAsync(
                         begun -> {
                             if (begun) {

@@ -92,7 +92,7 @@ final class GroupEvents implements GroupListener {
         replica.leaderId = leader;
         minInSync.membersChanged();
         if (lost) {
-            shard.electionLog().lost(replica.name, newTerm);
+            shard.electionLog().lost(replica.name, newTerm, replica.group().electionCause());
             setLeading(false);
             waiters.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
             repair.leadershipLost();
@@ -115,7 +115,12 @@ final class GroupEvents implements GroupListener {
         }
         waiters.completeWrites(commitIndex);
         if (role == Role.LEADER && !replica.leading && log.termAt(commitIndex) == replica.term) {
-            shard.electionLog().won(replica.name, replica.term, replica.highWatermark);
+            shard.electionLog()
+                    .won(
+                            replica.name,
+                            replica.term,
+                            replica.highWatermark,
+                            replica.group().electionCause());
             replica.lastLedTerm = replica.term;
             setLeading(true);
         }

@@ -14,6 +14,7 @@ import java.util.function.IntPredicate;
 /** Hands over what a broker leads before it stops, and gives the others a moment to take it. */
 public final class HandOver {
     private static final long LOOK_MS = 20;
+    private static final String REASON = "it is stopping";
 
     private final Collection<Replica> replicas;
     private final Function<PartitionId, List<Set<Integer>>> successors;
@@ -52,12 +53,12 @@ public final class HandOver {
         IntPredicate stays = broker -> !stopping.contains(broker);
         if (replica.isLeading()) {
             for (Set<Integer> brokers : successors.apply(replica.id())) {
-                if (replica.group().handOver(stays.and(brokers::contains))) {
+                if (replica.group().handOver(stays.and(brokers::contains), REASON)) {
                     return true;
                 }
             }
         }
-        return replica.group().handOver(stays);
+        return replica.group().handOver(stays, REASON);
     }
 
     private void watch(List<Replica> going, long deadlineNanos, CompletableFuture<Void> done) {

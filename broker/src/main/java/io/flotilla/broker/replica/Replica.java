@@ -366,7 +366,7 @@ public final class Replica extends ReplicaView {
 
     @Override
     public void giveUpLeading() {
-        if (isElected() && !group.handOver()) {
+        if (isElected() && !group.handOver(node -> true, "it cannot read all of its log")) {
             shard.logThrottle().log(LOG.atWarn(), "{}: no other replica can take over from this one now", name);
         }
     }

@@ -212,7 +212,7 @@ final class ReplicaRepair {
      * @param stalled this replica led, and none of its waiting entries committed since the last try
      */
     private void retry(boolean stalled) {
-        if (stalled && replica.group().stepDown()) {
+        if (stalled && replica.group().stepDown("its log is corrupt")) {
             LOG.warn(
                     "{}: stepped down so that the other replicas elect a leader: this one is corrupt and committed nothing for {} ms",
                     replica.name(),

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -296,7 +297,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     public void nodeDown(int node) {
         LOG.info("Broker {} does not answer", node);
         alive.remove(node);
-        shards.forEach(shard -> shard.loop().execute(() -> shard.host().nodeDown(node)));
+        ObjIntConsumer<GroupHost> report = monitor.isSilent(node) ? GroupHost::nodeSilent : GroupHost::nodeDown;
+        shards.forEach(shard -> shard.loop().execute(() -> report.accept(shard.host(), node)));
     }
 
     // ---- links

@@ -39,6 +39,7 @@ final class GroupDriver {
     private final SnapshotFeed snapshots;
     private final SnapshotIntake intake;
     private final Succession succession;
+    private final ElectionWitness witness;
 
     private final PendingReads reads = new PendingReads();
     private NodeSet announcedTo = NodeSet.EMPTY;
@@ -67,7 +68,8 @@ final class GroupDriver {
             GroupListener listener,
             Outbox outbox,
             GroupHost host,
-            Succession succession) {
+            Succession succession,
+            ElectionWitness witness) {
         this.group = group;
         this.core = group.core();
         this.incomplete = core.isIncomplete();
@@ -76,6 +78,7 @@ final class GroupDriver {
         this.outbox = outbox;
         this.host = host;
         this.succession = succession;
+        this.witness = witness;
         this.pace = new FollowerPace(group, storage, host);
         this.entries = new EntryBytes(storage);
         this.feed = new FollowerFeed(group, storage, outbox, host);
@@ -131,6 +134,7 @@ final class GroupDriver {
         try {
             RaftMessage step = message instanceof AppendRequest append ? entries.open(append, payload) : message;
             receivedPayload = payload;
+            witness.receiving(from, message, payload);
             if (step instanceof VoteRequest request) {
                 succession.askedForVote(request);
             }
@@ -245,9 +249,12 @@ final class GroupDriver {
     }
 
     private void carryOut(Ready ready) {
+        if (ready.softState() != null) {
+            witness.roleChanged(ready.softState());
+        }
         for (Envelope envelope : ready.messages()) {
             if (pace.maySend(envelope.message())) {
-                outbox.add(envelope.to(), group.id(), envelope.message(), null);
+                outbox.add(envelope.to(), group.id(), envelope.message(), witness.payloadOf(envelope.message()));
             }
         }
         HardState state = ready.hardState();

@@ -1,6 +1,7 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.host.ElectionCause.Kind;
 import io.flotilla.raft.message.MalformedMessageException;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.message.RaftMessageCodec;
@@ -70,6 +71,7 @@ public final class GroupHost {
     private final Queue<GroupId> closed = new ArrayDeque<>();
 
     private final Set<Integer> nodesUp = new TreeSet<>();
+    private final Set<Integer> silentNodes = new TreeSet<>();
     private final CopyQueue copies;
     private final LinkThrottle linkThrottle;
     private final OpenGroupsNotices openNotices;
@@ -131,6 +133,7 @@ public final class GroupHost {
     public void nodeUp(int node) {
         tellDown(node, Integer.MAX_VALUE);
         nodesUp.add(node);
+        silentNodes.remove(node);
         sendGroups(node, CLOSED, List.copyOf(closed));
         openNotices.start(node, groupsByUrgency());
         if (!openNotices.isEmpty()) {
@@ -149,6 +152,12 @@ public final class GroupHost {
             untold.put(node, groupsByUrgency());
             tellDown(node, GROUPS_PER_TASK);
         }
+    }
+
+    /** Like {@link #nodeDown}, for a broker that missed its heartbeats while its connection stayed open. */
+    public void nodeSilent(int node) {
+        silentNodes.add(node);
+        nodeDown(node);
     }
 
     /** All groups, and first those that clients are likely to wait for. */
@@ -176,10 +185,10 @@ public final class GroupHost {
         }
     }
 
-    private static void tellDown(int node, RaftGroup group) {
+    private void tellDown(int node, RaftGroup group) {
         RaftCore core = group.core();
         if (!group.isClosed() && (core.peersUp().contains(node) || core.leaderId() == node)) {
-            group.peerDown(node);
+            group.peerDown(node, silentNodes.contains(node) ? Kind.LEADER_SILENT : Kind.LEADER_DISCONNECTED);
         }
     }
 
@@ -280,7 +289,7 @@ public final class GroupHost {
                 continue; // Asked again when it is up.
             }
             if (kind == CLOSED) {
-                group.peerDown(from);
+                group.peerDown(from, Kind.REPLICA_CLOSED);
                 continue;
             }
             if (kind == OPEN) {

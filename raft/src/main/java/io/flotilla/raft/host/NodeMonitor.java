@@ -138,6 +138,12 @@ public final class NodeMonitor {
         return state != null && state.up;
     }
 
+    /** True if the node went down by missing heartbeats, and not by a broken link. */
+    public boolean isSilent(int node) {
+        Node state = nodes.get(node);
+        return state != null && state.silent;
+    }
+
     /** For each node heard of, how long ago it last was known to have received something; -1 where it never was. */
     public SortedMap<Integer, Long> silences(long nowMs) {
         SortedMap<Integer, Long> silences = new TreeMap<>();

@@ -47,6 +47,7 @@ public final class RaftGroup {
     private final GroupHost host;
     private final Options options;
     private final Succession succession;
+    private final ElectionWitness witness;
     private final GroupDriver driver;
 
     RaftGroup(
@@ -63,7 +64,8 @@ public final class RaftGroup {
         this.host = host;
         this.options = options;
         this.succession = new Succession(core, host, id, options);
-        this.driver = new GroupDriver(this, storage, listener, outbox, host, succession);
+        this.witness = new ElectionWitness(core, host.nodeId());
+        this.driver = new GroupDriver(this, storage, listener, outbox, host, succession, witness);
     }
 
     public GroupId id() {
@@ -73,6 +75,11 @@ public final class RaftGroup {
     /** The consensus state, to look at only. */
     public RaftCore core() {
         return core;
+    }
+
+    /** Why this replica last lost its leader, or has had none. On a leader, that is the cause of its election. */
+    public ElectionCause electionCause() {
+        return witness.cause();
     }
 
     public boolean isClosed() {
@@ -130,9 +137,7 @@ public final class RaftGroup {
         if (isClosed()) {
             return "this replica has stopped";
         }
-        String obstacle = core.forceSoleVoter(term);
-        input(() -> {});
-        return obstacle;
+        return afterForcing(core.forceSoleVoter(term));
     }
 
     /** Has the group begin anew with this empty replica alone, unsafely; see {@link RaftCore#foundAnew}. Returns why not, or null. */
@@ -140,7 +145,13 @@ public final class RaftGroup {
         if (isClosed()) {
             return "this replica has stopped";
         }
-        String obstacle = core.foundAnew(term);
+        return afterForcing(core.foundAnew(term));
+    }
+
+    private String afterForcing(String obstacle) {
+        if (obstacle == null) {
+            witness.forced();
+        }
         input(() -> {});
         return obstacle;
     }
@@ -190,16 +201,25 @@ public final class RaftGroup {
         input(core::campaign);
     }
 
+    /** Hands leadership to this node, and gives no reason. */
+    public TransferResult transferLeadership(int target) {
+        return transferLeadership(target, "");
+    }
+
     /**
      * Hands leadership to this node.
      *
+     * @param reason for the {@link ElectionCause}: a clause about this broker, such as {@code it is stopping}
      * @return what became of it at once; success shows as a change of role
      */
-    public TransferResult transferLeadership(int target) {
+    public TransferResult transferLeadership(int target, String reason) {
         if (isClosed()) {
             return TransferResult.NOT_LEADER;
         }
         TransferResult result = core.transferLeadership(target);
+        if (result == TransferResult.STARTED) {
+            witness.handingOver(reason);
+        }
         input(() -> {});
         return result;
     }
@@ -207,24 +227,24 @@ public final class RaftGroup {
     /**
      * Hands leadership to the most caught-up voter that can be reached. What was proposed before may still be committed.
      *
+     * @param allowed the nodes that may take over
+     * @param reason as for {@link #transferLeadership(int, String)}
      * @return false when this replica does not lead, or nobody can take over
      */
-    public boolean handOver() {
-        return handOver(node -> true);
-    }
-
-    /** Hands leadership over as {@link #handOver()} does, to one of the nodes that are allowed. */
-    public boolean handOver(IntPredicate allowed) {
-        return transferLeadership(core.mostCaughtUpVoter(allowed)) == TransferResult.STARTED;
+    public boolean handOver(IntPredicate allowed, String reason) {
+        return transferLeadership(core.mostCaughtUpVoter(allowed), reason) == TransferResult.STARTED;
     }
 
     /** Resigns so that the others elect a leader; see {@link RaftCore#stepDown}. Returns whether it did. */
-    public boolean stepDown() {
+    public boolean stepDown(String reason) {
         if (isClosed()) {
             return false;
         }
         core.time(host.nanoTime());
         boolean steppedDown = core.stepDown();
+        if (steppedDown) {
+            witness.steppedDown(reason);
+        }
         input(() -> {});
         return steppedDown;
     }
@@ -282,7 +302,8 @@ public final class RaftGroup {
         input(() -> core.sendFailed(node));
     }
 
-    void peerDown(int node) {
+    void peerDown(int node, ElectionCause.Kind how) {
+        witness.peerDown(node, how);
         succession.peerDown(node);
         driver.peerDown(node);
     }

@@ -232,7 +232,7 @@ class GroupHostTest extends ThreeBrokers {
     @Test
     void leadershipIsHandedOverWithoutWaitingForATimeout() {
         open();
-        assertThat(member(1).group.handOver()).isTrue();
+        assertThat(member(1).group.handOver(node -> true, "")).isTrue();
         cluster.run();
         assertThat(member(1).role).isEqualTo(Role.FOLLOWER);
         assertThat(cluster.leader(0)).isIn(cluster.node(2), cluster.node(3));
@@ -242,7 +242,7 @@ class GroupHostTest extends ThreeBrokers {
     void aLeaderThatHasStoppedHandsNothingOver() {
         open();
         member(1).group.fail(new IllegalStateException("no disk"));
-        assertThat(member(1).group.handOver()).isFalse();
+        assertThat(member(1).group.handOver(node -> true, "")).isFalse();
         cluster.run();
     }
 

@@ -139,7 +139,11 @@ public final class ElectLeadersHandler implements Handler<ElectLeadersRequest, E
         if (!view.hasLeader() || !cluster.isAlive(preferred)) {
             return CompletableFuture.completedFuture(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE);
         }
-        return transfer.transfer(new PartitionId(topic.id(), partition), view.leader(), preferred);
+        return transfer.transfer(
+                new PartitionId(topic.id(), partition),
+                view.leader(),
+                preferred,
+                "a client asked for the preferred leader");
     }
 
     /** @param leftOut results that are not worth telling */

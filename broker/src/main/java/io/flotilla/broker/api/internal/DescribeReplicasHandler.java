@@ -232,6 +232,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
             DescribeReplicasResponse.Replica.Builder answer, Replica replica) {
         RaftStatus status = replica.group().core().status();
         PartitionLog log = replica.log();
+        boolean follows = status.leaderId() >= 0 && status.leaderId() != nodeId;
         addOldestTransaction(answer, replica);
         return answer.state(replica.isFailed() ? ReplicaCodes.STOPPED : ReplicaCodes.OPEN)
                 .problem(problem(replica))
@@ -245,6 +246,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .term(status.term())
                 .votedFor(status.votedFor())
                 .leaderId(status.leaderId())
+                .electionCause(follows ? null : replica.group().electionCause().toString())
                 .leading(replica.isLeading())
                 .forgetful(replica.group().core().isForgetful())
                 .incomplete(replica.group().core().isIncomplete())

@@ -71,7 +71,8 @@ public final class TransferLeaderHandler
         return request.probe()
                 ? isFitHere(partition)
                         .thenApply(fit -> response(fit ? ErrorCode.NONE : ErrorCode.REPLICA_NOT_AVAILABLE))
-                : transferHere(partition, request.target()).thenApply(TransferLeaderHandler::response);
+                : transferHere(partition, request.target(), request.reason())
+                        .thenApply(TransferLeaderHandler::response);
     }
 
     @Override
@@ -90,10 +91,10 @@ public final class TransferLeaderHandler
     }
 
     @Override
-    public CompletableFuture<ErrorCode> transfer(PartitionId partition, int from, int to) {
+    public CompletableFuture<ErrorCode> transfer(PartitionId partition, int from, int to, String reason) {
         return isFit(partition, to)
                 .thenCompose(fit -> fit
-                        ? askLeader(partition, from, to)
+                        ? askLeader(partition, from, to, reason)
                         : CompletableFuture.completedFuture(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE));
     }
 
@@ -137,17 +138,17 @@ public final class TransferLeaderHandler
                 .target(target);
     }
 
-    private CompletableFuture<ErrorCode> askLeader(PartitionId partition, int from, int to) {
+    private CompletableFuture<ErrorCode> askLeader(PartitionId partition, int from, int to, String reason) {
         if (from == nodeId) {
-            return transferHere(partition, to);
+            return transferHere(partition, to, reason);
         }
-        TransferLeaderRequest request = request(partition, to).build();
+        TransferLeaderRequest request = request(partition, to).reason(reason).build();
         return peers.<TransferLeaderResponse>call(from, api(), (short) 0, request, TIMEOUT_MS)
                 .handle((response, failure) ->
                         failure == null ? ErrorCode.of(response.errorCode()) : ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
-    private CompletableFuture<ErrorCode> transferHere(PartitionId partition, int to) {
+    private CompletableFuture<ErrorCode> transferHere(PartitionId partition, int to, String reason) {
         Replica replica = replicas.get(partition);
         if (replica == null) {
             return CompletableFuture.completedFuture(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -155,7 +156,7 @@ public final class TransferLeaderHandler
         CompletableFuture<ErrorCode> done = new CompletableFuture<>();
         replica.loop()
                 .execute(() -> Steps.take(done, () -> {
-                    ErrorCode refused = start(replica, to);
+                    ErrorCode refused = start(replica, to, reason);
                     if (refused == ErrorCode.NONE) {
                         watch(replica, to, 0, done);
                     } else {
@@ -165,8 +166,8 @@ public final class TransferLeaderHandler
         return done;
     }
 
-    private static ErrorCode start(Replica replica, int to) {
-        return switch (replica.group().transferLeadership(to)) {
+    private static ErrorCode start(Replica replica, int to, String reason) {
+        return switch (replica.group().transferLeadership(to, reason)) {
             case STARTED -> ErrorCode.NONE;
             case NOT_LEADER -> ErrorCode.NOT_LEADER_OR_FOLLOWER;
             case BUSY -> ErrorCode.REBALANCE_IN_PROGRESS;

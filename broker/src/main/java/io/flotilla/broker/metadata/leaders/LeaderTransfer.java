@@ -11,7 +11,8 @@ public interface LeaderTransfer {
      *
      * @param from the broker that leads the partition
      * @param to the broker that is to lead it
+     * @param reason for the log, such as {@code a client asked for it}
      * @return never fails; NONE when it was handed over, else why not
      */
-    CompletableFuture<ErrorCode> transfer(PartitionId partition, int from, int to);
+    CompletableFuture<ErrorCode> transfer(PartitionId partition, int from, int to, String reason);
 }

@@ -20,7 +20,7 @@ class ElectLeadersHandlerTest {
 
     private final AdminFixture cluster = new AdminFixture();
     private final List<String> transfers = new ArrayList<>();
-    private final ElectLeadersHandler handler = new ElectLeadersHandler(cluster.view, (partition, from, to) -> {
+    private final ElectLeadersHandler handler = new ElectLeadersHandler(cluster.view, (partition, from, to, reason) -> {
         transfers.add(partition.partition() + ": " + from + " to " + to);
         return CompletableFuture.completedFuture(ErrorCode.NONE);
     });
