@@ -27,10 +27,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -40,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class NettyNetwork implements Network {
     private static final Logger LOG = LoggerFactory.getLogger(NettyNetwork.class);
     private static final int CONNECT_TIMEOUT_MS = 5_000;
+    private static final int DNS_THREADS = 8;
     /**
      * Connections accepted past a limit, which only other brokers keep. More than a cluster has brokers, for a client has one too
      * until its first frame tells who it is.
@@ -58,6 +57,7 @@ public final class NettyNetwork implements Network {
     private final NetworkLimits limits;
     private final Metrics metrics;
     private final ConnectionSlots slots;
+    private final HostResolver resolver;
 
     private final ConnectionMemory unauthenticated;
     private final ConnectionMemory unfinished;
@@ -76,6 +76,7 @@ public final class NettyNetwork implements Network {
         this.limits = limits;
         this.metrics = metrics;
         this.slots = new ConnectionSlots(limits.maxConnections());
+        this.resolver = new HostResolver(InetAddress::getByName, scheduler.pool("dns", DNS_THREADS), logThrottle);
         metrics.connections.follow(accepted::get);
         metrics.unauthenticatedBytes.follow(memory.pool(Pool.LOGINS)::usedBytes);
     }
@@ -133,24 +134,15 @@ public final class NettyNetwork implements Network {
             connectResolved(address, maxFrameBytes, tls, (NettyLoop) loop, handler);
             return;
         }
-        // Looking up a name blocks.
-        try {
-            scheduler.blocking().execute(() -> lookUp(address, maxFrameBytes, tls, loop, handler));
-        } catch (RejectedExecutionException e) {
-            loop.execute(() -> handler.closed(null, new Closed(Closed.Cause.LOCAL, "the broker stops")));
-        }
-    }
-
-    private void lookUp(
-            InetSocketAddress address, int maxFrameBytes, TlsContext tls, EventLoop loop, ConnectionHandler handler) {
-        try {
-            InetAddress host = InetAddress.getByName(address.getHostString());
-            connectResolved(
-                    new InetSocketAddress(host, address.getPort()), maxFrameBytes, tls, (NettyLoop) loop, handler);
-        } catch (UnknownHostException e) {
-            loop.execute(() -> handler.closed(
-                    null, new Closed(Closed.Cause.UNREACHABLE, "unknown host " + address.getHostString())));
-        }
+        resolver.resolve(address.getHostString(), loop).whenComplete((host, unknown) -> {
+            if (unknown == null) {
+                connectResolved(
+                        new InetSocketAddress(host, address.getPort()), maxFrameBytes, tls, (NettyLoop) loop, handler);
+            } else {
+                loop.execute(() -> handler.closed(
+                        null, new Closed(Closed.Cause.UNREACHABLE, "unknown host " + address.getHostString())));
+            }
+        });
     }
 
     private void connectResolved(
