@@ -81,6 +81,13 @@ public final class FaultDriver {
 
     public void start() {
         world.note("faults: " + means.keySet());
+        for (SimBroker broker : cluster.all()) {
+            if (mayAbstain(broker)) {
+                // A hole looks like corruption, and then the replica's vote may need that of the one that abstains.
+                cluster.all().stream().filter(other -> other != broker).forEach(other -> other.disk()
+                        .writeInOrder());
+            }
+        }
         means.keySet().forEach(this::planNext);
     }
 
@@ -141,12 +148,18 @@ public final class FaultDriver {
 
     /** One that loses what it had, or cannot get at it, must leave a majority that has it. */
     private int fewestVoters() {
-        boolean loses = cachesWrites
-                || hangsInTheEnd
-                || means.containsKey(Fault.REPLACE)
-                || damagesFiles()
-                || means.containsKey(Fault.DISK_FAILURE) && cluster.hasTwoDirectories();
+        boolean loses = cachesWrites || hangsInTheEnd || cluster.all().stream().anyMatch(this::mayAbstain);
         return loses ? 3 : 2;
+    }
+
+    private boolean mayAbstain(SimBroker broker) {
+        return victimForgets()
+                ? broker.id() == victim
+                : means.containsKey(Fault.DISK_FAILURE) && cluster.hasTwoDirectories();
+    }
+
+    private boolean victimForgets() {
+        return means.containsKey(Fault.REPLACE) || damagesFiles();
     }
 
     private void decommission() {
@@ -167,8 +180,7 @@ public final class FaultDriver {
      * corrupt log tail on another machine would make a majority forgetful, which only a forced recovery repairs.
      */
     private SimBroker forgets(SimBroker broker) {
-        boolean victimForgets = means.containsKey(Fault.REPLACE) || damagesFiles();
-        return cluster.hasTwoDirectories() && victimForgets ? cluster.broker(victim) : broker;
+        return cluster.hasTwoDirectories() && victimForgets() ? cluster.broker(victim) : broker;
     }
 
     private interface Deed {

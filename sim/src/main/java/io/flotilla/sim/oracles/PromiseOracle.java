@@ -16,6 +16,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keep or abstain: a replica that reopens still has every entry and vote that it acknowledged, or it does not vote as if it had. The
@@ -56,6 +57,10 @@ final class PromiseOracle {
         Vote vote = Vote.NONE;
         long incarnation;
 
+        /** What the replica lacked when it opened, until it takes part. */
+        @Nullable
+        String loss;
+
         Promises(Replica replica) {
             this.replica = replica;
         }
@@ -64,6 +69,17 @@ final class PromiseOracle {
         void dropReleased() {
             entry = hasLostEntry() ? Entry.NONE : entry;
             vote = hasLostVote() ? Vote.NONE : vote;
+        }
+
+        @Nullable
+        String findLoss() {
+            if (hasLostVote()) {
+                return "its " + vote;
+            }
+            return hasLostEntry()
+                    ? "the acknowledged " + entry + "; its log ended at "
+                            + replica.log().lastIndex()
+                    : null;
         }
 
         boolean hasLostEntry() {
@@ -86,27 +102,31 @@ final class PromiseOracle {
     void opened(SimBroker machine, Replica replica) {
         machine.process().observeFrames(frame -> sent(machine, frame));
         Promises promises = promised.computeIfAbsent(new Key(machine.id(), replica.id()), key -> new Promises(replica));
-        promises.dropReleased();
-        promises.replica = replica;
-        if (incarnation(machine, replica) != promises.incarnation) {
-            // The log predates a readmission. Candidates and leaders name the later incarnation, and then it abstains.
-            return;
+        if (promises.loss == null) {
+            promises.dropReleased();
         }
-        String failure = replica.name() + " on " + machine.name() + " reopens as a full voter, but has lost ";
-        if (promises.hasLostVote()) {
-            world.fail(failure + "its " + promises.vote, null);
-        } else if (promises.hasLostEntry()) {
+        promises.replica = replica;
+        // A log that predates a readmission abstains once a candidate or a leader names the later incarnation.
+        promises.loss = incarnation(machine, replica) == promises.incarnation ? promises.findLoss() : null;
+    }
+
+    /** A replica must know of its loss before it first takes part. A peer's handshake may be what shows it. */
+    private void takesPart(SimBroker machine, Promises promises) {
+        Replica replica = promises.replica;
+        if (promises.loss != null && !core(replica).isForgetful()) {
             world.fail(
-                    failure + "the acknowledged " + promises.entry + "; its log ends at "
-                            + replica.log().lastIndex(),
+                    replica.name() + " on " + machine.name() + " reopens as a full voter, but has lost "
+                            + promises.loss,
                     null);
         }
+        promises.loss = null;
     }
 
     /** A leader sends no acknowledgement, but counts its own disk toward each commit. */
     void committed(SimBroker machine, Replica leader, long index) {
         Promises promises = promised.get(new Key(machine.id(), leader.id()));
         if (promises != null && promises.replica == leader) {
+            takesPart(machine, promises);
             acknowledge(machine, promises, Math.min(index, leader.log().durableIndex()));
         }
     }
@@ -120,6 +140,7 @@ final class PromiseOracle {
                 if (promises != null
                         && promises.replica == machine.broker().replicas().get(id)
                         && message.term() == core(promises.replica).term()) {
+                    takesPart(machine, promises);
                     sent(machine, promises, message);
                 }
             });

@@ -6,6 +6,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimObjectStore;
@@ -113,8 +114,13 @@ public final class TierOracle {
     }
 
     private void checkDeletion(String key) {
+        // Formatting every object's key would take much of a seed's time.
+        ObjectName name =
+                ObjectName.parse(key.substring(key.lastIndexOf('/') + 1)).orElse(null);
         for (Truth truth : truths.values()) {
-            if (truth.needed().stream().anyMatch(object -> object.key().equals(key))) {
+            if (truth.needed().stream()
+                    .anyMatch(
+                            object -> object.name().equals(name) && object.key().equals(key))) {
                 world.fail("object " + key + " is deleted, but the committed log start is " + truth.logStart, null);
             }
         }

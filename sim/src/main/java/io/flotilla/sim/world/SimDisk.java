@@ -49,6 +49,7 @@ public final class SimDisk {
     private int shortages;
     private boolean full;
     private boolean opensNothing;
+    private boolean writesInOrder;
 
     /** Null while syncs take no time. */
     private Bandwidth bandwidth;
@@ -270,8 +271,13 @@ public final class SimDisk {
         world.note("a bit of " + file + " flips at byte " + position + " of " + size);
     }
 
+    /** From now on, a power loss tears writes but leaves no holes in them. */
+    public void writeInOrder() {
+        writesInOrder = true;
+    }
+
     void losePower() {
-        files.powerLoss(random);
+        files.powerLoss(random, writesInOrder);
     }
 
     void killProcess() {

@@ -116,12 +116,18 @@ final class MemoryFile {
     /**
      * Decides what the disk kept of what was not synced. Each sector on its own may have missed the latest changes, but never
      * an earlier change than one it has: it was written, if at all, as it stood in the cache at some moment.
+     *
+     * @param inOrder whether a sector is kept only with all sectors before it, so that there are no holes
      */
-    void losePower(RandomGenerator random) {
+    void losePower(RandomGenerator random, boolean inOrder) {
         int mood = random.nextInt(4);
         int[] kept = new int[sectors()];
         for (int sector = 0; sector < kept.length; sector++) {
             kept[sector] = mood < 2 ? mood * pending.size() : random.nextInt(pending.size() + 1);
+        }
+        if (inOrder && mood >= 2 && !pending.isEmpty()) {
+            int end = random.nextInt((int) (pending.get(0).position() / SECTOR), kept.length);
+            Arrays.setAll(kept, sector -> sector < end ? pending.size() : 0);
         }
         for (int i = 0; i < pending.size(); i++) {
             apply(pending.get(i), i, kept);

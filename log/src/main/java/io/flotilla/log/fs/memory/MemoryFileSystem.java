@@ -192,12 +192,17 @@ public final class MemoryFileSystem implements FileSystem {
 
     /** Loses power: of what was not synced, some is kept, some lost, some torn, as the random numbers say. */
     public synchronized void powerLoss(RandomGenerator random) {
-        killProcess();
-        boots++;
-        losePower(root, random);
+        powerLoss(random, false);
     }
 
-    private void losePower(Directory directory, RandomGenerator random) {
+    /** Loses power. With {@code inOrder}, each file keeps its unsynced sectors up to some position, and so has no holes. */
+    public synchronized void powerLoss(RandomGenerator random, boolean inOrder) {
+        killProcess();
+        boots++;
+        losePower(root, random, inOrder);
+    }
+
+    private void losePower(Directory directory, RandomGenerator random, boolean inOrder) {
         for (NameChange change : directory.pending) {
             if (random.nextBoolean()) {
                 apply(change, directory.durable);
@@ -208,9 +213,9 @@ public final class MemoryFileSystem implements FileSystem {
         directory.visible.putAll(directory.durable);
         for (Object node : directory.visible.values()) {
             if (node instanceof Directory child) {
-                losePower(child, random);
+                losePower(child, random, inOrder);
             } else {
-                ((MemoryFile) node).losePower(random);
+                ((MemoryFile) node).losePower(random, inOrder);
             }
         }
     }
