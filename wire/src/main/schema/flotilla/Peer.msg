@@ -46,3 +46,44 @@ request
 response
   errorCode  int16           # NOT_CONTROLLER: not answered, ask another broker
   body       records?        # the response without its header
+
+# A call that goes around a broken link: a third broker passes it on unchanged. Since format version 6.
+api 32003 Relay versions 0 flexible 0+
+
+request
+  origin         int32
+  target         int32
+  session        int64       # 0 opens a session, and carries no call
+  timeoutMs      int64
+  requestApiKey  int16
+  requestVersion int16
+  body           records?    # the request without its header
+
+response
+  errorCode  int16
+  session    int64           # the one that was opened
+  body       records?        # the response without its header
+
+# Every broker asks every other one each second for its verdict and its links. Since format version 6.
+api 32004 BrokerStatus versions 0 flexible 0+
+
+request
+  wantsReports   bool        # the caller misses this broker's leader announcements
+  reportsVersion int64       # of the reports that the caller has
+
+response
+  errorCode      int16
+  incarnation    int64
+  startedMs      int64       # by the broker's wall clock
+  problems       []Problem
+    reason       string      # readers skip reasons that they do not know
+    directory    string?
+    detail       string
+    recovering   bool
+  links          []Link
+    brokerId     int32
+    up           bool        # heartbeats pass in both directions
+    relayed      bool        # this broker's calls go through a third broker
+    interruptions int32      # of the heartbeats, in the last minute
+  reportsVersion int64
+  reports        records?    # all that the broker has announced; null if unwanted or unchanged

@@ -20,6 +20,7 @@ import io.flotilla.broker.features.BackupStatusComponent;
 import io.flotilla.broker.features.BalanceComponent;
 import io.flotilla.broker.features.ControllerComponent;
 import io.flotilla.broker.features.DescribeComponent;
+import io.flotilla.broker.features.FitnessComponent;
 import io.flotilla.broker.features.GroupComponent;
 import io.flotilla.broker.features.InSyncComponent;
 import io.flotilla.broker.features.ListenerComponent;
@@ -43,6 +44,7 @@ import io.flotilla.broker.features.StreamsGroupComponent;
 import io.flotilla.broker.features.TelemetryComponent;
 import io.flotilla.broker.features.TierComponent;
 import io.flotilla.broker.features.TransactionComponent;
+import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.BalanceState;
@@ -146,7 +148,9 @@ public final class Broker {
         ShareComponent share = new ShareComponent(parts, shareState.store());
         all.add(share);
         all.add(new ShareGroupComponent(parts, groups, shareState.offsets()));
-        all.add(new BalanceComponent(parts, controller.leader(), stopBegun::get));
+        FitnessComponent fitness = new FitnessComponent(parts);
+        all.add(fitness);
+        all.add(new BalanceComponent(parts, controller.leader(), fitness.candidates(), stopBegun::get));
         all.add(new QuotaComponent(parts));
         all.add(new MaintenanceComponent(parts));
         TierComponent tier = new TierComponent(parts, controller.leader());
@@ -390,6 +394,10 @@ public final class Broker {
         return parts.view();
     }
 
+    public Fitness fitness() {
+        return parts.fitness();
+    }
+
     /** The cluster as this broker knows it. Any thread. */
     public MetadataImage image() {
         return parts.metadata().image();
@@ -429,7 +437,10 @@ public final class Broker {
         MetadataImage image = parts.metadata().image();
         long deadline = deadline();
         HandOver handOver = new HandOver(
-                parts.replicas().all(), new Successors(image, parts.layers(image))::of, loop, environment.clock());
+                parts.replicas().all(),
+                new Successors(image, parts.layers(image), parts.fitness().unfitBrokers())::of,
+                loop,
+                environment.clock());
         List<Integer> others = parts.view().aliveBrokers(image).stream()
                 .map(BrokerInfo::id)
                 .filter(broker -> broker != config.nodeId())

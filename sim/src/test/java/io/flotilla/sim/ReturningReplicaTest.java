@@ -96,6 +96,8 @@ class ReturningReplicaTest {
         cluster.reassign("t", leader, controller);
         cluster.runUntil(() -> !assignmentOn(returning).isHostedBy(returning));
         cutOffFromController();
+        // Otherwise the metadata would move to the broker that still reaches it.
+        cluster.network.block(SimBroker.host(leader), SimBroker.host(returning));
         cluster.run(10_000);
         assertThat(hasLog()).isTrue();
 

@@ -5,6 +5,7 @@ import io.flotilla.broker.controller.BalanceChanges;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
@@ -115,10 +116,15 @@ public final class Balancer {
         return round(log, state.requested(), urgent).exceptionally(Balancer::ignoreLostLeadership);
     }
 
-    /** A broker that is not active gives up the leadership of the metadata too. */
-    private static boolean handsOver(Replica log, BalanceState state) {
+    /** A broker that is not active gives up the leadership of the metadata too, unless fewer brokers could follow then. */
+    private boolean handsOver(Replica log, BalanceState state) {
+        Fitness fitness = observer.fitness();
         return state.stateOf(log.leaderId()) != BrokerState.ACTIVE
-                && log.group().handOver(voter -> state.stateOf(voter) == BrokerState.ACTIVE, "it is being drained");
+                && log.group()
+                        .handOver(
+                                voter -> state.stateOf(voter) == BrokerState.ACTIVE
+                                        && fitness.brokenLinksOf(voter) <= fitness.brokenLinksOf(log.leaderId()),
+                                "it is being drained");
     }
 
     private CompletableFuture<Void> round(Replica log, boolean requested, boolean urgent) {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.balance;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import java.util.Set;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Observer {
     private final ClusterView view;
+    private final Fitness fitness;
     private final Function<MetadataImage, BalanceSettings> settings;
     private final UsageSurvey survey;
     private final Clock clock;
@@ -21,11 +23,13 @@ public final class Observer {
 
     public Observer(
             ClusterView view,
+            Fitness fitness,
             Function<MetadataImage, BalanceSettings> settings,
             UsageSurvey survey,
             Clock clock,
             Executor blocking) {
         this.view = view;
+        this.fitness = fitness;
         this.settings = settings;
         this.survey = survey;
         this.clock = clock;
@@ -34,6 +38,10 @@ public final class Observer {
 
     MetadataImage image() {
         return view.image();
+    }
+
+    Fitness fitness() {
+        return fitness;
     }
 
     BalanceSettings settings() {
@@ -74,7 +82,8 @@ public final class Observer {
         return usage.thenApplyAsync(
                 measured -> {
                     MetadataImage image = image();
-                    return computation.apply(new Situation(view, image, settings.apply(image), measured, gone));
+                    return computation.apply(
+                            new Situation(view, image, settings.apply(image), measured, gone, fitness.unfitBrokers()));
                 },
                 blocking);
     }

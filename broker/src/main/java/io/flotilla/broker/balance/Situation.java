@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.ClusterView.PartitionView;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.raft.quorum.NodeSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +24,16 @@ import org.jspecify.annotations.NullMarked;
  * Metadata, leaders and usage put together. The methods visit every partition, so call them off the event loops.
  *
  * @param gone the brokers whose replicas are to be rebuilt
+ * @param unfit the brokers that are unfit to lead
  */
 @NullMarked
-record Situation(ClusterView view, MetadataImage image, BalanceSettings settings, Usage usage, Set<Integer> gone) {
+record Situation(
+        ClusterView view,
+        MetadataImage image,
+        BalanceSettings settings,
+        Usage usage,
+        Set<Integer> gone,
+        NodeSet unfit) {
     /** Equal inputs give equal plans. Images and usages are equal only to themselves. */
     record Inputs(
             MetadataImage image,
@@ -33,11 +41,12 @@ record Situation(ClusterView view, MetadataImage image, BalanceSettings settings
             List<BrokerInfo> alive,
             BalanceSettings settings,
             Usage usage,
-            Set<Integer> gone) {}
+            Set<Integer> gone,
+            NodeSet unfit) {}
 
     /** Identifies this situation without visiting the partitions. Take it before planning, for the view keeps changing. */
     Inputs inputs() {
-        return new Inputs(image, view.announcements(), view.aliveBrokers(image), settings, usage, gone);
+        return new Inputs(image, view.announcements(), view.aliveBrokers(image), settings, usage, gone, unfit);
     }
 
     /** The planner's input; with {@code unpin}, as if no partition were pinned. */
@@ -55,7 +64,7 @@ record Situation(ClusterView view, MetadataImage image, BalanceSettings settings
         List<BrokerLoad> brokers = image.brokers().values().stream()
                 .map(broker -> broker(broker, targetBytes.getOrDefault(broker.id(), 0L)))
                 .toList();
-        return new ClusterLoad(brokers, partitions);
+        return new ClusterLoad(brokers, partitions, unfit);
     }
 
     private PartitionLoad partition(TopicInfo topic, int index, boolean unpin, LeaderPreference preference) {

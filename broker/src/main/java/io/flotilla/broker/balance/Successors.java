@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.BrokerState;
 import java.util.List;
 import java.util.Set;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.NullMarked;
 
 /** Where a stopping broker's leaderships should go, so that the balancer need not move them a second time. Immutable. */
 @NullMarked
-public record Successors(MetadataImage image, ConfigLayers layers) {
-    /** Returns a partition's replicas on active brokers in its topic's leader racks, one set for each rank, the best first. */
+public record Successors(MetadataImage image, ConfigLayers layers, NodeSet unfit) {
+    /** Returns a partition's replicas on fit, active brokers, one set for each rank of its topic's leader racks, the best first. */
     public List<Set<Integer>> of(PartitionId partition) {
         TopicInfo topic = image.topic(partition.topicId());
         if (topic == null || !topic.hasPartition(partition.partition())) {
@@ -28,11 +29,11 @@ public record Successors(MetadataImage image, ConfigLayers layers) {
         SortedMap<Integer, Set<Integer>> byRank = new TreeMap<>();
         for (int id : topic.assignments().get(partition.partition()).target()) {
             BrokerInfo broker = image.brokers().get(id);
-            if (broker != null && image.balance().stateOf(id) == BrokerState.ACTIVE) {
+            if (broker != null && !unfit.contains(id) && image.balance().stateOf(id) == BrokerState.ACTIVE) {
                 byRank.computeIfAbsent(preference.rank(broker.rack()), rank -> new TreeSet<>())
                         .add(id);
             }
         }
-        return List.copyOf(byRank.headMap(LeaderPreference.UNLISTED).values());
+        return List.copyOf(byRank.values());
     }
 }

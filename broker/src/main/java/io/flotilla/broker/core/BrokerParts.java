@@ -13,6 +13,7 @@ import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.lifecycle.ClusterAssignments;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.ReplicaOpener;
@@ -93,6 +94,7 @@ public final class BrokerParts {
     private final ClusterAssignments assignments;
     private final Replicas replicas;
     private final TopicCreator topicCreator;
+    private final Fitness fitness;
     private final ClusterView view;
     private final TopicConfigs topicConfigs = new TopicConfigs();
     private final MetadataBirth metadataBirth;
@@ -168,6 +170,7 @@ public final class BrokerParts {
                 RemoteReads.of(config, environment, metrics));
         this.loop = shards.loopOf(PartitionId.METADATA);
         this.metadata = new MetadataFollower(loop);
+        this.fitness = new Fitness(nodeId, shards, leaders, this::members);
         this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);
         this.controller = new ControllerClient(nodeId, this::knownBrokers, leaders, peers, loop, this::handlers);
         this.topicCreator = new TopicCreator(controller);
@@ -207,7 +210,7 @@ public final class BrokerParts {
                         config.listeners().advertised()),
                 metadata,
                 leaders,
-                shards);
+                fitness);
         this.metadataBirth = new MetadataBirth(
                 config,
                 directories.holdMetadata() || mayBeginMetadataAnew(),
@@ -252,6 +255,12 @@ public final class BrokerParts {
     public boolean leadsMetadata() {
         Replica replica = metadataReplica();
         return replica != null && replica.isLeading();
+    }
+
+    /** The configured voters may have left the cluster, so they count only until the metadata names brokers. */
+    private Set<Integer> members() {
+        Set<Integer> registered = metadata.image().brokers().keySet();
+        return registered.isEmpty() ? config.voters().keySet() : registered;
     }
 
     private Set<Integer> knownBrokers() {
@@ -445,6 +454,10 @@ public final class BrokerParts {
 
     public TopicCreator topicCreator() {
         return topicCreator;
+    }
+
+    public Fitness fitness() {
+        return fitness;
     }
 
     public ClusterView view() {

@@ -9,17 +9,13 @@ import io.flotilla.broker.api.internal.TransferLeaderHandler;
 import io.flotilla.broker.balance.BalanceQueries;
 import io.flotilla.broker.balance.BalanceSettings;
 import io.flotilla.broker.balance.Balancer;
-import io.flotilla.broker.balance.DiskRelief;
+import io.flotilla.broker.balance.Candidates;
 import io.flotilla.broker.balance.Observer;
-import io.flotilla.broker.balance.RoomQuery;
-import io.flotilla.broker.balance.RoomyTransfer;
-import io.flotilla.broker.balance.SlowDisks;
 import io.flotilla.broker.balance.TransferQueue;
 import io.flotilla.broker.balance.UsageSurvey;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BalanceProperties;
-import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
@@ -31,7 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Moves replicas and leaders: for balance, maintenance and decommissions, on request, and away from full, slow or hanging disks. */
+/** Moves replicas and leaders: for balance, maintenance and decommissions, and on request. */
 @NullMarked
 public final class BalanceComponent implements Component {
     private final BrokerParts parts;
@@ -39,27 +35,24 @@ public final class BalanceComponent implements Component {
     private final MetadataLeader controller;
     private final Balancer balancer;
     private final BalanceQueries queries;
-    private final DiskRelief diskRelief;
 
-    public BalanceComponent(BrokerParts parts, MetadataLeader controller, BooleanSupplier stopping) {
+    public BalanceComponent(
+            BrokerParts parts, MetadataLeader controller, Candidates candidates, BooleanSupplier stopping) {
         this.controller = controller;
         this.parts = parts;
         BrokerConfig config = parts.config();
         int nodeId = config.nodeId();
-        RoomQuery freeSpace = new RoomQuery(parts.peers(), config.get(StorageProperties.MIN_FREE_BYTES));
         this.transfer = new TransferLeaderHandler(nodeId, parts.replicas(), parts.peers(), stopping);
         EventLoop loop = parts.metadataLoop();
         Observer observer = observer(parts);
         TransferQueue transfers = new TransferQueue(
                 loop,
-                new RoomyTransfer(nodeId, parts.replicas(), parts.metadata(), freeSpace, transfer),
+                candidates.restrict(transfer),
                 config.get(BalanceProperties.LEADER_CONCURRENT_TRANSFERS),
                 parts.metrics()
                         .counter("flotilla_balancer_leader_transfers", "Leaderships that the balancer transferred"));
         this.balancer = new Balancer(loop, observer, controller, parts::metadataReplica, transfers, parts.metrics());
         this.queries = new BalanceQueries(loop, observer, controller, parts.assignments()::refreshed);
-        SlowDisks slowDisks = new SlowDisks(nodeId, loop, parts.directories(), parts.view(), freeSpace);
-        this.diskRelief = new DiskRelief(nodeId, loop, parts.replicas(), parts.metadata(), freeSpace, slowDisks);
     }
 
     private static Observer observer(BrokerParts parts) {
@@ -69,7 +62,12 @@ public final class BalanceComponent implements Component {
                 parts.metadataLoop(), clock, blocking, parts.view(), (broker, request) -> parts.controller()
                         .askBroker(broker, ApiKey.DESCRIBE_LOG_DIRS, request));
         return new Observer(
-                parts.view(), image -> BalanceSettings.of(parts.layers(image), image), survey, clock, blocking);
+                parts.view(),
+                parts.fitness(),
+                image -> BalanceSettings.of(parts.layers(image), image),
+                survey,
+                clock,
+                blocking);
     }
 
     @Override
@@ -85,13 +83,11 @@ public final class BalanceComponent implements Component {
     @Override
     public void start() {
         balancer.start();
-        diskRelief.start();
     }
 
     @Override
     public CompletableFuture<Void> stop() {
         balancer.stop();
-        diskRelief.stop();
         return CompletableFuture.completedFuture(null);
     }
 }

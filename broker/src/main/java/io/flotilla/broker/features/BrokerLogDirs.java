@@ -21,15 +21,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /** Describes this broker's log directories from the replicas that are open and those on the move. Thread-safe. */
 final class BrokerLogDirs implements LogDirs {
     private final Replicas replicas;
     private final ReplicaMoves moves;
+    private final Predicate<LogDirectory> isSlow;
     private final Executor blocking;
     private final Map<LogDirectory, Long> lastTotals = new ConcurrentHashMap<>();
 
-    BrokerLogDirs(Replicas replicas, ReplicaMoves moves, Executor blocking) {
+    BrokerLogDirs(Replicas replicas, ReplicaMoves moves, Predicate<LogDirectory> isSlow, Executor blocking) {
+        this.isSlow = isSlow;
         this.replicas = replicas;
         this.moves = moves;
         this.blocking = blocking;
@@ -87,7 +90,7 @@ final class BrokerLogDirs implements LogDirs {
                 directory.isHanging() ? 0 : bytesOrUnknown(directory::freeSpace),
                 sizes,
                 directory.load(),
-                directory.isSlow())));
+                isSlow.test(directory))));
         directories
                 .broken()
                 .forEach(path -> described.add(new LogDir(

@@ -66,7 +66,7 @@ public final class ControllerComponent implements Component {
                         term,
                         parts.config(),
                         parts.internalTopics(),
-                        parts.shards(),
+                        parts.fitness(),
                         parts.environment().random().newGenerator(),
                         parts.directories()::logs,
                         parts.directories().ignoreCase()),

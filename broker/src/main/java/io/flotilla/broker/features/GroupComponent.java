@@ -82,7 +82,7 @@ public final class GroupComponent implements Component {
                 parts.environment().random(),
                 parts.metadata(),
                 parts.leaders(),
-                parts.shards(),
+                parts.fitness(),
                 this::createTopic);
     }
 

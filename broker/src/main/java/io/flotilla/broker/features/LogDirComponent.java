@@ -7,6 +7,7 @@ import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.fitness.Reason;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.memory.Lease;
@@ -65,7 +66,7 @@ public final class LogDirComponent implements Component {
         metrics.gauge(
                         "flotilla_log_directories_slow",
                         "Log directories that are much slower than the other brokers' disks")
-                .follow(() -> directories.working().filter(LogDirectory::isSlow).count());
+                .follow(() -> directories.working().filter(this::isSlow).count());
         report(
                 "flotilla_log_disk_busy_ratio",
                 "Share of the last second spent writing and syncing",
@@ -76,8 +77,12 @@ public final class LogDirComponent implements Component {
                 DiskLoad::saturatedShare);
     }
 
+    private boolean isSlow(LogDirectory directory) {
+        return parts.fitness().verdict().in(directory).has(Reason.DISK_SLOW);
+    }
+
     private void report(String name, String help, Function<DiskLoad, Double> value) {
-        parts.metrics().directoryGauge(name, help, () -> directories
+        parts.metrics().labelledGauge(name, help, "directory", () -> directories
                 .working()
                 .collect(Collectors.toMap(
                         directory -> directory.path().toString(), directory -> value.apply(directory.load()))));
@@ -86,7 +91,8 @@ public final class LogDirComponent implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         return List.of(
-                new DescribeLogDirsHandler(new BrokerLogDirs(parts.replicas(), moves, blocking), parts.metadata()),
+                new DescribeLogDirsHandler(
+                        new BrokerLogDirs(parts.replicas(), moves, this::isSlow, blocking), parts.metadata()),
                 new AlterReplicaLogDirsHandler(parts.metadata(), directories, moves));
     }
 

@@ -92,7 +92,7 @@ public final class TransactionComponent implements Component {
                                 "flotilla_transactions_aborted",
                                 "Transactions that this broker aborted as coordinator"));
         this.coordinators = new TransactionCoordinators(
-                services, gate, parts.metadata(), parts.leaders(), parts.shards(), this::createTopic);
+                services, gate, parts.metadata(), parts.leaders(), parts.fitness(), this::createTopic);
         this.verifier = new TransactionVerifier(loop, coordinators, channel, format5::isOpen);
         this.appends = new VerifiedAppends(verifier);
         this.markers = new MarkerWriter(parts.metadata(), parts.replicas(), groups.coordinators(), clock);

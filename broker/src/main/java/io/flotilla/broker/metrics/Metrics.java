@@ -31,7 +31,7 @@ public final class Metrics {
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final Map<String, Counter> counters = new ConcurrentHashMap<>();
-    private final Map<String, Supplier<Map<String, Double>>> directoryGauges = new ConcurrentHashMap<>();
+    private final Map<String, Supplier<Map<String, Double>>> labelledGauges = new ConcurrentHashMap<>();
     private final Map<String, Gauge> gauges = new ConcurrentHashMap<>();
     private final PrometheusTextFormatWriter writer =
             PrometheusTextFormatWriter.builder().build();
@@ -231,17 +231,17 @@ public final class Metrics {
         return gauges.computeIfAbsent(name, absent -> newGauge(name, help));
     }
 
-    /** Reports a value for each log directory. The source is called from the endpoint's thread, and replaces an earlier one. */
-    public void directoryGauge(String name, String help, Supplier<Map<String, Double>> source) {
-        if (directoryGauges.put(name, source) == null) {
+    /** Reports a value for each value of a label. The source is called from the endpoint's thread, and replaces an earlier one. */
+    public void labelledGauge(String name, String help, String label, Supplier<Map<String, Double>> source) {
+        if (labelledGauges.put(name, source) == null) {
             GaugeWithCallback.builder()
                     .name(name)
                     .help(help)
-                    .labelNames("directory")
-                    .callback(samples -> directoryGauges
+                    .labelNames(label)
+                    .callback(samples -> labelledGauges
                             .getOrDefault(name, source)
                             .get()
-                            .forEach((directory, value) -> samples.call(value, directory)))
+                            .forEach((key, value) -> samples.call(value, key)))
                     .register(registry);
         }
     }

@@ -88,6 +88,7 @@ final class PeerCaller implements ConnectionHandler {
             } else if (isLane) {
                 refuse(frame, "a request on a connection for replication");
             } else {
+                reception.closeRelay(guest.nodeId());
                 requests.frame(connection, frame);
             }
         } catch (MalformedMessageException e) {

@@ -49,6 +49,9 @@ final class PeerLink implements ConnectionHandler {
     private final RandomGenerator random;
     private final Peers.Listener listener;
     private final PeerCalls calls;
+
+    /** Runs before the link carries calls. */
+    private final Runnable closeRelay;
     /** In bytes. It may be one record, as large as clients may send, behind which others and heartbeats are to go on. */
     private final AtomicInteger largestFrame = new AtomicInteger();
 
@@ -84,7 +87,9 @@ final class PeerLink implements ConnectionHandler {
             int nodeId,
             InetSocketAddress address,
             Environment environment,
-            Peers.Listener listener) {
+            Peers.Listener listener,
+            Runnable closeRelay) {
+        this.closeRelay = closeRelay;
         this.identity = identity;
         this.dialer = new PeerDialer(identity, security, nodeId, address, environment);
         this.nodeId = nodeId;
@@ -311,6 +316,7 @@ final class PeerLink implements ConnectionHandler {
     }
 
     private void established() {
+        closeRelay.run();
         up = lanes;
         broken = false;
         pauseMs = MIN_PAUSE_MS;

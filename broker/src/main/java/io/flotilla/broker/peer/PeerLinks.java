@@ -31,6 +31,7 @@ public final class PeerLinks implements Peers {
     private final Metrics metrics;
     private final LogThrottle logThrottle;
     private final PeerReception reception;
+    private final PeerRelays relays;
     /** Where links are made and dropped. */
     private final EventLoop home;
 
@@ -47,6 +48,7 @@ public final class PeerLinks implements Peers {
         this.metrics = metrics;
         this.logThrottle = new LogThrottle(environment.clock());
         this.reception = new PeerReception(identity, environment.clock(), this::greeted);
+        this.relays = new PeerRelays(identity.nodeId(), this, reception);
         this.home = environment.scheduler().loop(0);
         metrics.peersConnected.follow(
                 () -> links.values().stream().filter(PeerLink::isUp).count());
@@ -138,6 +140,22 @@ public final class PeerLinks implements Peers {
     @Override
     public <R extends ApiMessage> CompletableFuture<R> call(
             int nodeId, ApiKey api, short version, ApiMessage request, long timeoutMs) {
+        return isRelayed(nodeId)
+                ? relays.call(nodeId, api, version, request, timeoutMs)
+                : callDirectly(nodeId, api, version, request, timeoutMs);
+    }
+
+    /** Whether calls to this broker go through another one. Any thread. */
+    public boolean isRelayed(int nodeId) {
+        return !isConnected(nodeId) && relays.isOpen(nodeId);
+    }
+
+    public PeerRelays relays() {
+        return relays;
+    }
+
+    <R extends ApiMessage> CompletableFuture<R> callDirectly(
+            int nodeId, ApiKey api, short version, ApiMessage request, long timeoutMs) {
         PeerLink link = links.get(nodeId);
         if (link != null) {
             return link.call(api, version, request, timeoutMs);
@@ -164,7 +182,18 @@ public final class PeerLinks implements Peers {
         wanted.forEach((nodeId, address) -> {
             PeerLink link = before.get(nodeId);
             boolean keep = link != null && link.address().equals(address);
-            after.put(nodeId, keep ? link : new PeerLink(identity, security, nodeId, address, environment, listener));
+            after.put(
+                    nodeId,
+                    keep
+                            ? link
+                            : new PeerLink(
+                                    identity,
+                                    security,
+                                    nodeId,
+                                    address,
+                                    environment,
+                                    listener,
+                                    () -> relays.close(nodeId)));
         });
         links = after;
         before.forEach((nodeId, link) -> {

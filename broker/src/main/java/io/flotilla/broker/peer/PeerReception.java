@@ -5,6 +5,7 @@ import io.flotilla.broker.env.Connection;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -33,6 +34,9 @@ final class PeerReception {
     private final Greeted greeted;
     /** The last that was accepted with each node id, also when it has left. */
     private final ConcurrentMap<Integer, Guest> guests = new ConcurrentHashMap<>();
+
+    /** By node id, the session of a broker whose calls come through a {@linkplain PeerRelays relay}. */
+    private final ConcurrentMap<Integer, Long> relaySessions = new ConcurrentHashMap<>();
 
     private final AtomicLong sessions = new AtomicLong(NO_SESSION);
     private final Semaphore freeLanes = new Semaphore(MAX_LANES);
@@ -139,6 +143,26 @@ final class PeerReception {
             lane.close();
         }
         return new Accepted(guest);
+    }
+
+    /** Returns a new session, which replaces the broker's connection and its earlier session. */
+    long openRelay(int nodeId) {
+        // The random incarnation keeps the sessions of an earlier process invalid.
+        long session = identity.incarnation() + sessions.incrementAndGet();
+        relaySessions.put(nodeId, session);
+        Guest replaced = guests.remove(nodeId);
+        if (replaced != null) {
+            replaced.close();
+        }
+        return session;
+    }
+
+    boolean isCurrentRelay(int nodeId, long session) {
+        return Objects.equals(relaySessions.get(nodeId), session);
+    }
+
+    void closeRelay(int nodeId) {
+        relaySessions.remove(nodeId);
     }
 
     void laneClosed() {

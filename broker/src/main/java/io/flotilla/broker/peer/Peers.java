@@ -54,7 +54,8 @@ public interface Peers {
 
     /**
      * Sends a request that the other broker's handler for this API answers. Buffers in the response are on
-     * the heap and need not be released. Ownership of buffers in the request passes.
+     * the heap and need not be released. Ownership of buffers in the request passes. While the link is down, a third broker
+     * may {@linkplain PeerRelays relay} the call.
      *
      * @param timeoutMs how long to wait for the response
      * @return completes on the link's loop, so that a stage attached later may run on the thread that attaches it; fails with {@link PeerException}

@@ -1,6 +1,7 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.fitness.Announcements;
 import io.flotilla.broker.metadata.leaders.Leaders;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.report.ReplicaReport;
@@ -8,11 +9,13 @@ import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -25,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * REPORTS 17 | flags int8 (1 begins a full report, 2 ends it) | { {@link ReplicaReport} } ...
  * </pre>
  */
-final class LeaderAnnouncer implements Shard.LeaderSink {
+final class LeaderAnnouncer implements Shard.LeaderSink, Announcements {
     static final byte FRAME = PeerFrame.FIRST_FOREIGN;
     static final byte REPORTS = PeerFrame.FIRST_FOREIGN + 1;
 
@@ -52,6 +55,12 @@ final class LeaderAnnouncer implements Shard.LeaderSink {
 
     /** By broker, the process that was last heard from. */
     private final Map<Integer, Long> incarnations = new ConcurrentHashMap<>();
+
+    /** By broker, the frames received. Written on the loop. */
+    private final Map<Integer, Long> frames = new ConcurrentHashMap<>();
+
+    /** Grows with each change of {@link #own}. On the loop. */
+    private long version;
 
     /** Whether every broker reads {@link #REPORTS}. Written on the loop. */
     private volatile boolean reporting;
@@ -126,6 +135,7 @@ final class LeaderAnnouncer implements Shard.LeaderSink {
         if (report.equals(before)) {
             return;
         }
+        version++;
         if (report.leads() || report.offline()) {
             own.put(report.partition(), report);
         } else {
@@ -192,7 +202,7 @@ final class LeaderAnnouncer implements Shard.LeaderSink {
         }
     }
 
-    /** Notes which process of a broker sends. A new one leads nothing that the one before it led. On the link's thread. */
+    /** Notes which process of a broker sends. A new one leads nothing that the one before it led. On the loop. */
     void heardFrom(int node, long incarnation) {
         Long before = incarnations.put(node, incarnation);
         if (before != null && before != incarnation) {
@@ -200,15 +210,45 @@ final class LeaderAnnouncer implements Shard.LeaderSink {
         }
     }
 
-    /** Takes another broker's frame of either kind; does not release it. On the link's thread. */
+    /** Takes another broker's frame of either kind; does not release it. On the loop. */
     void receive(int from, ByteBuf frame) {
         if (frame.readByte() == REPORTS) {
+            frames.merge(from, 1L, Long::sum);
             receiveReports(from, frame);
             return;
         }
         while (frame.readableBytes() >= ENTRY_BYTES) {
             leaders.set(ReplicaReport.readPartition(frame), from, frame.readInt());
         }
+    }
+
+    @Override
+    public CompletableFuture<Announcements.Snapshot> snapshot(long knownVersion) {
+        return CompletableFuture.supplyAsync(
+                () -> new Announcements.Snapshot(version, version == knownVersion ? null : encodeOwn()), loop);
+    }
+
+    private ByteBuf encodeOwn() {
+        int bytes =
+                1 + own.values().stream().mapToInt(ReplicaReport::sizeInBytes).sum();
+        ByteBuf reports = Unpooled.wrappedBuffer(new byte[bytes]).clear().writeByte(BEGINS | ENDS);
+        own.values().forEach(report -> report.write(reports));
+        return reports;
+    }
+
+    @Override
+    public long framesFrom(int broker) {
+        return frames.getOrDefault(broker, 0L);
+    }
+
+    @Override
+    public void replace(int broker, long incarnation, long framesBefore, ByteBuf reports) {
+        loop.execute(() -> {
+            if (framesFrom(broker) == framesBefore) {
+                heardFrom(broker, incarnation);
+                receiveReports(broker, reports);
+            }
+        });
     }
 
     private void receiveReports(int from, ByteBuf frame) {

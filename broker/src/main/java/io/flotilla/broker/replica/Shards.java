@@ -6,6 +6,7 @@ import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.fitness.Announcements;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.leaders.Leaders;
@@ -27,6 +28,7 @@ import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.raft.host.PeerTransport;
 import io.flotilla.raft.message.MalformedMessageException;
+import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
@@ -263,6 +265,20 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         return CompletableFuture.supplyAsync(() -> monitor.silences(nowMs()), monitorLoop);
     }
 
+    /** See {@link NodeMonitor#interruptions}. */
+    public CompletableFuture<Map<Integer, Integer>> interruptions() {
+        return CompletableFuture.supplyAsync(monitor::interruptions, monitorLoop);
+    }
+
+    public Announcements announcements() {
+        return announcer;
+    }
+
+    /** See {@link GroupHost#setUnfit}. */
+    public void setUnfit(NodeSet brokers) {
+        shards.forEach(shard -> shard.loop().execute(() -> shard.host().setUnfit(brokers)));
+    }
+
     // ---- other brokers' lives
 
     private void beat() {
@@ -323,15 +339,17 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     public void frame(int node, long incarnation, ByteBuf frame) {
         switch (PeerFrame.kind(frame)) {
             case PeerFrame.MESSAGES -> messages(node, frame);
-            case PeerFrame.HEARTBEAT -> {
-                announcer.heardFrom(node, incarnation);
-                on(monitorLoop, () -> take(node, frame, beat -> monitor.receive(node, beat, nowMs())));
-            }
+            case PeerFrame.HEARTBEAT ->
+                on(monitorLoop, () -> {
+                    announcer.heardFrom(node, incarnation);
+                    take(node, frame, beat -> monitor.receive(node, beat, nowMs()));
+                });
             case PeerFrame.GROUPS -> groups(node, frame);
-            case LeaderAnnouncer.FRAME, LeaderAnnouncer.REPORTS -> {
-                announcer.heardFrom(node, incarnation);
-                take(node, frame, news -> announcer.receive(node, news));
-            }
+            case LeaderAnnouncer.FRAME, LeaderAnnouncer.REPORTS ->
+                on(monitorLoop, () -> {
+                    announcer.heardFrom(node, incarnation);
+                    take(node, frame, news -> announcer.receive(node, news));
+                });
             default -> frame.release();
         }
     }

@@ -29,7 +29,7 @@ class BrokerLogDirsTest {
 
     private List<PartitionId> described(Set<PartitionId> asked) {
         BrokerLogDirs logDirs = new BrokerLogDirs(
-                cluster.broker(1).replicas(), cluster.broker(1).moves(), cluster.loop);
+                cluster.broker(1).replicas(), cluster.broker(1).moves(), directory -> false, cluster.loop);
         CompletableFuture<List<LogDir>> dirs = logDirs.describe(asked);
         cluster.loop.run();
         return dirs.join().get(0).replicas().stream()

@@ -2,7 +2,9 @@ package io.flotilla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.balance.DiskRelief;
+import io.flotilla.broker.balance.LeaderRelief;
+import io.flotilla.broker.fitness.Problem;
+import io.flotilla.broker.fitness.Reason;
 import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
@@ -105,7 +107,7 @@ class ReplicaTest {
         cluster.broker(other).holdDisk();
         CompletableFuture<ProduceResult> answer = cluster.send(leader, Batches.of("a"));
         hang(leader);
-        DiskRelief.handOver(cluster.replica(leader), Set.of(follower));
+        relieveLeader(Set.of(follower));
         cluster.loop.run();
         assertThat(cluster.leader())
                 .as("nothing can be committed without this disk, and nobody elected")
@@ -114,7 +116,7 @@ class ReplicaTest {
         cluster.broker(other).releaseDisk();
         cluster.await(answer::isDone);
         assertStored(answer.join(), 0);
-        DiskRelief.handOver(cluster.replica(leader), Set.of(follower));
+        relieveLeader(Set.of(follower));
         assertThat(cluster.awaitLeaderOtherThan(leader)).isEqualTo(follower);
         releaseDisks();
     }
@@ -126,12 +128,19 @@ class ReplicaTest {
         cluster.broker(other).holdDisk();
         CompletableFuture<ProduceResult> answer = cluster.send(leader, Batches.of("a"));
         hang(leader);
-        DiskRelief.handOver(cluster.replica(leader), Set.of(follower, other));
+        relieveLeader(Set.of(follower, other));
         cluster.loop.run();
         assertThat(answer.join().error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         cluster.broker(other).releaseDisk();
         assertThat(cluster.awaitLeaderOtherThan(leader)).isEqualTo(follower);
         releaseDisks();
+    }
+
+    private void relieveLeader(Set<Integer> successors) {
+        Replica replica = cluster.replica(leader);
+        assertThat(replica.directory().isHanging()).isTrue();
+        LeaderRelief.handOver(
+                replica, Problem.of(Reason.DISK_HANGING, replica.directory(), "hangs"), successors, successors);
     }
 
     private void hang(int broker) {

@@ -69,7 +69,6 @@ public final class LogDirectory {
     private StopNote stop;
     private DirectoryLogs logs;
     private volatile HardStateJournal journal;
-    private volatile boolean slow;
 
     private LogDirectory(
             FileSystem files,
@@ -325,15 +324,6 @@ public final class LogDirectory {
     /** What writes have shown of the disk. Does not block. */
     public DiskLoad load() {
         return flusher.load();
-    }
-
-    /** Whether the broker has found this disk much slower than its peers' disks. Does not block. */
-    public boolean isSlow() {
-        return slow;
-    }
-
-    public void setSlow(boolean slow) {
-        this.slow = slow;
     }
 
     /** The pace for work on this disk that no client waits for. Does not block. */

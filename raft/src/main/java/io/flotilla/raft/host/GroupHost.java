@@ -75,6 +75,7 @@ public final class GroupHost {
     private final CopyQueue copies;
     private final LinkThrottle linkThrottle;
     private final OpenGroupsNotices openNotices;
+    private NodeSet unfit = NodeSet.EMPTY;
     private Runnable onBusy = () -> {};
 
     /** What is to be sent to followers that no commit waits for. */
@@ -378,6 +379,15 @@ public final class GroupHost {
 
     LinkThrottle linkThrottle() {
         return linkThrottle;
+    }
+
+    /** Names the brokers that let others stand first when a leader is gone. They still vote, and stand when their timers expire. */
+    public void setUnfit(NodeSet nodes) {
+        unfit = nodes;
+    }
+
+    NodeSet unfit() {
+        return unfit;
     }
 
     boolean isUp(int node) {

@@ -91,6 +91,7 @@ public final class NodeMonitor {
     public void stalled(long durationMs) {
         for (Node state : nodes.values()) {
             state.lastAcknowledgedMs += durationMs;
+            state.interruptions.reset();
             state.sent.forEach(heartbeat -> heartbeat[1] += durationMs);
         }
     }
@@ -99,6 +100,7 @@ public final class NodeMonitor {
     public void tick(long nowMs) {
         for (Map.Entry<Integer, Node> entry : List.copyOf(nodes.entrySet())) {
             Node state = entry.getValue();
+            state.interruptions.tick(nowMs);
             if (state.up && nowMs - state.lastAcknowledgedMs > timeoutMs * state.patience) {
                 state.silent = true;
                 down(entry.getKey(), state);
@@ -120,6 +122,7 @@ public final class NodeMonitor {
         long theirSequence = frame.readLong();
         if (theirIncarnation != state.theirIncarnation) {
             down(from, state);
+            state.interruptions.reset();
         }
         boolean first = state.theirSequence < 0;
         state.theirIncarnation = theirIncarnation;
@@ -151,11 +154,19 @@ public final class NodeMonitor {
         return silences;
     }
 
+    /** For each node, how often in the last minute its acknowledgements stopped for half of the timeout and then resumed. */
+    public Map<Integer, Integer> interruptions() {
+        Map<Integer, Integer> counts = new TreeMap<>();
+        nodes.forEach((node, state) -> counts.put(node, state.interruptions.count()));
+        return counts;
+    }
+
     private void acknowledged(int node, Node state, long acknowledged, long nowMs) {
         long sentMs = state.forgetUpTo(acknowledged);
         if (sentMs < 0 || !state.linked) {
             return;
         }
+        state.interruptions.acknowledged(nowMs, timeoutMs / 2);
         boolean tooLate = nowMs - sentMs > timeoutMs * state.patience;
         // What was sent since it got more time took longer still: without yet more it would never be up again.
         boolean stillSlow = tooLate && sentMs > state.patienceChangedMs;
@@ -204,6 +215,7 @@ public final class NodeMonitor {
 
     /** What is known of one node. */
     private static final class Node {
+        final Interruptions interruptions = new Interruptions();
         boolean linked;
         boolean up;
         boolean heard;

@@ -122,6 +122,9 @@ final class Succession {
             boolean isUp = node == host.nodeId() || host.isUp(node);
             candidates = node != leader && isUp ? candidates.with(node) : candidates;
         }
+        if (!host.unfit().containsAll(candidates)) {
+            candidates = candidates.minus(host.unfit());
+        }
         return !candidates.isEmpty()
                 && candidates.get(Math.floorMod(id.partition(), candidates.size())) == host.nodeId();
     }

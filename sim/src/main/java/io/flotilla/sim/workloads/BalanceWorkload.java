@@ -1,7 +1,6 @@
 package io.flotilla.sim.workloads;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
@@ -125,16 +124,15 @@ public final class BalanceWorkload implements Workload {
                     && plan.errorCode() == 0
                     && plan.replicaMoves() == 0
                     && plan.moves().stream()
-                            .allMatch(move -> hasSlowDisk(move.target().get(0)));
+                            .allMatch(move -> isUnfit(move.target().get(0)));
             report(done ? null : "the balancer still has moves: " + plan);
         });
     }
 
-    /** Such a broker gets no leadership back, and after a relapse it counts as slow for a minute or more. */
-    private boolean hasSlowDisk(int id) {
+    /** Such a broker gets no leadership back, and after a relapse it stays unfit for a minute or more. */
+    private boolean isUnfit(int id) {
         SimBroker broker = cluster.broker(id);
-        return broker.isRunning()
-                && broker.broker().replicas().directories().working().anyMatch(LogDirectory::isSlow);
+        return broker.isRunning() && !broker.broker().fitness().verdict().isFit();
     }
 
     private void report(@Nullable String problem) {

@@ -16,6 +16,7 @@ import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.AppendStateLogRequest;
 import io.flotilla.wire.message.AssignmentReachedRequest;
+import io.flotilla.wire.message.BrokerStatusRequest;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
@@ -92,6 +93,7 @@ import io.flotilla.wire.message.ReadShareStateRequest;
 import io.flotilla.wire.message.ReadStateLogRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RegisterBrokerRequest;
+import io.flotilla.wire.message.RelayRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreSchemasRequest;
@@ -200,6 +202,8 @@ public enum ApiKey {
     PEER_HELLO(PeerHelloRequest.API),
     PEER_FRAME(PeerFrameRequest.API),
     FORWARD(ForwardRequest.API),
+    RELAY(RelayRequest.API),
+    BROKER_STATUS(BrokerStatusRequest.API),
     REGISTER_BROKER(RegisterBrokerRequest.API),
     PRODUCER_ID_BLOCK(ProducerIdBlockRequest.API),
     TRANSFER_LEADER(TransferLeaderRequest.API),

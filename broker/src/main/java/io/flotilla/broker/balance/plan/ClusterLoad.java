@@ -1,5 +1,6 @@
 package io.flotilla.broker.balance.plan;
 
+import io.flotilla.raft.quorum.NodeSet;
 import java.util.List;
 
 /**
@@ -7,5 +8,10 @@ import java.util.List;
  *
  * @param brokers all that any partition names
  * @param partitions those of one topic next to each other
+ * @param unfit the brokers that are unfit to lead, and so the last choice as successors
  */
-public record ClusterLoad(List<BrokerLoad> brokers, List<PartitionLoad> partitions) {}
+public record ClusterLoad(List<BrokerLoad> brokers, List<PartitionLoad> partitions, NodeSet unfit) {
+    ClusterLoad(List<BrokerLoad> brokers, List<PartitionLoad> partitions) {
+        this(brokers, partitions, NodeSet.EMPTY);
+    }
+}

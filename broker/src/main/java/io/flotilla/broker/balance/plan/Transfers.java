@@ -92,6 +92,7 @@ final class Transfers {
         return partition.replicas().stream()
                 .filter(broker -> canLead(broker, partition))
                 .min(Comparator.<Integer, Boolean>comparing(full::contains)
+                        .thenComparing(broker -> cluster.unfit().contains(broker))
                         .thenComparing(broker -> rank(broker, partition))
                         .thenComparing(broker -> broker != preferred)
                         .thenComparing(broker -> leaders.getOrDefault(broker, 0)));
