@@ -1,6 +1,7 @@
 package io.flotilla.log;
 
 import io.flotilla.log.segment.LogFlag;
+import io.flotilla.log.verdict.VoteFloor;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -12,7 +13,10 @@ public final class LogFlags {
     /** A flag leaves the set only once its removal is on disk. */
     private final Set<LogFlag> flags;
 
-    LogFlags(PartitionLog log, Set<LogFlag> flags) {
+    private final VoteFloor voteFloor;
+
+    LogFlags(PartitionLog log, Set<LogFlag> flags, VoteFloor voteFloor) {
+        this.voteFloor = voteFloor;
         this.log = log;
         this.flags = flags;
     }
@@ -43,12 +47,14 @@ public final class LogFlags {
         unset(LogFlag.OUTDATED);
     }
 
-    /**
-     * Whether entries that this replica acknowledged before they were synced may be missing from the end, since its machine lost power or
-     * its disk failed. Survives restarts.
-     */
+    /** Whether entries that this replica acknowledged may be missing from the end. Survives restarts. */
     public boolean isIncomplete() {
         return flags.contains(LogFlag.INCOMPLETE);
+    }
+
+    /** How far the missing entries can reach while the log {@link #isIncomplete}. */
+    public VoteFloor voteFloor() {
+        return voteFloor;
     }
 
     /** What may have been missing is there again. */

@@ -3,12 +3,13 @@ package io.flotilla.log;
 import io.flotilla.log.flush.FlushRules;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.verdict.KeepOrAbstain;
 
 /**
  * What a log's safety hangs on that no file system could break for a test. Not a setting: {@link #LOG} is what runs. They are
  * methods of an object so that tests can break them and prove that the checkers notice; nothing outside this package can.
  */
-public class LogRules implements FlushRules {
+public class LogRules implements FlushRules, KeepOrAbstain {
     /** The rules as they must be. */
     public static final LogRules LOG = new LogRules();
 

@@ -18,6 +18,7 @@ import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.log.write.WriteProgress;
 import io.netty.buffer.ByteBuf;
@@ -64,10 +65,16 @@ public final class PartitionLog extends LogView {
 
     /** @param purgeMarks null if their file is corrupt */
     public PartitionLog(
-            LogId id, LogStore store, LogConfig config, LogState state, Set<LogFlag> flags, PurgeMarks purgeMarks) {
+            LogId id,
+            LogStore store,
+            LogConfig config,
+            LogState state,
+            Set<LogFlag> flags,
+            VoteFloor voteFloor,
+            PurgeMarks purgeMarks) {
         super(id, state);
         this.purges = new LogPurges(this, store, purgeMarks);
-        this.flags = new LogFlags(this, flags);
+        this.flags = new LogFlags(this, flags, voteFloor);
         this.store = store;
         this.config = config;
         this.tail = new Tail(store.cache());

@@ -16,6 +16,7 @@ import io.flotilla.log.fs.TooManyOpenFilesException;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.model.LogId;
+import io.flotilla.log.verdict.LossEvidence;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
@@ -205,7 +206,7 @@ public final class FoundLogs {
                     continue;
                 } else if (!wasAlone(directory, lastSince, log)) {
                     count++;
-                    directory.logs().setForgetful(log);
+                    directory.logs().report(log, LossEvidence.OUTDATED_DIRECTORY);
                 } else if (hasGoneOnElsewhere(directory, lastSince, log)) {
                     forgetVotes(directory, log);
                 }

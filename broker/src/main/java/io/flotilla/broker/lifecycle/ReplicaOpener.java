@@ -23,8 +23,10 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.Remains;
+import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.raft.core.ConfigurationAt;
 import io.flotilla.raft.core.DurableState;
+import io.flotilla.raft.core.LostTail;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.RaftOptions;
 import io.flotilla.raft.core.TermStart;
@@ -361,6 +363,7 @@ public final class ReplicaOpener {
         boolean lacksMembers =
                 configurations.get(configurations.size() - 1).configuration().equals(Configuration.NONE);
         long base = log.firstIndex() - 1;
+        VoteFloor floor = log.flags().voteFloor();
         return new DurableState(
                 new io.flotilla.raft.core.HardState(state.term(), state.votedFor()),
                 base,
@@ -373,6 +376,7 @@ public final class ReplicaOpener {
                 log.committedIndex(),
                 configurations,
                 lostEntries || lacksMembers,
-                log.flags().isIncomplete());
+                log.flags().isIncomplete(),
+                new LostTail(floor.term(), floor.index()));
     }
 }

@@ -105,10 +105,10 @@ final class ReplicaFindings {
                 }
                 if (replica.incomplete()) {
                     findings.add(new Finding(
-                            "Broker %d may lack the newest records that its replica acknowledged before they were on disk"
+                            "Broker %d may lack the newest records that its replica acknowledged, after a power loss,"
                                             .formatted(broker)
-                                    + " (write.caching), as its machine lost power or its disk failed. Until it has caught up with a"
-                                    + " leader, its vote counts only if all voters take part.",
+                                    + " a disk failure or a truncated file. Until it has caught up with a"
+                                    + " leader, its vote counts only if all voters take part, or for a candidate that has those records.",
                             null));
                 }
                 if (replica.loss() != null) {

@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.mirror.Mirrors;
+import io.flotilla.log.LogFlags;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.inspect.Problem;
 import io.flotilla.log.inspect.Verifier;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.Losses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +88,27 @@ final class FixtureTest {
             List<Problem> problems = new ArrayList<>();
             new Verifier(new JdkFileSystem(), problems::add).verify(cluster.data(1));
             assertThat(problems).isEmpty();
+        }
+    }
+
+    /** A sole replica leads whatever the verdict is, so this opens the logs as if they had peers. */
+    @ParameterizedTest(name = "format version {0}")
+    @MethodSource("formatVersions")
+    void noReplicaAbstains(int formatVersion) throws Exception {
+        Path data = TestDirectory.empty("fixture-votes-" + formatVersion);
+        unzip(formatVersion, data);
+        JdkFileSystem files = new JdkFileSystem();
+        MetaProperties owner = MetaProperties.read(files, data).orElseThrow();
+        LogDirectory directory = LogDirectory.open(files, data, owner, task -> {});
+        try {
+            assertThat(directory.logs().list()).isNotEmpty().allSatisfy(id -> {
+                OpenResult result = directory.logs().open(id, new byte[0], LogConfig.DEFAULT, 0, Losses.FETCHED);
+                LogFlags flags = ((OpenResult.Opened) result).log().flags();
+                assertThat(flags.isForgetful()).isFalse();
+                assertThat(flags.isIncomplete()).isFalse();
+            });
+        } finally {
+            directory.abandon();
         }
     }
 

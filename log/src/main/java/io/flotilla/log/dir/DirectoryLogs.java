@@ -16,6 +16,7 @@ import io.flotilla.log.recovery.LogBuilder;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.verdict.LossEvidence;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -232,13 +233,13 @@ public final class DirectoryLogs {
         return stray;
     }
 
-    /** Records durably that a closed log's replica may have lost votes and entries ({@link io.flotilla.log.LogFlags#isForgetful}). */
-    public void setForgetful(LogId id) throws IOException {
+    /** Reports that a closed log's replica may have lost votes or entries, and stores the verdict durably. */
+    public void report(LogId id, LossEvidence evidence) throws IOException {
         beforeChange(id);
-        filesOf(id).setForgetful();
+        open.rule().report(filesOf(id), evidence);
     }
 
-    /** Whether the log's files have the flag of {@link #setForgetful}. The journal may record lost state too. */
+    /** Whether the log's files say that its replica abstains. The journal may record lost state too. */
     public boolean isForgetful(LogId id) throws IOException {
         return filesOf(id).has(LogFlag.FORGETFUL);
     }

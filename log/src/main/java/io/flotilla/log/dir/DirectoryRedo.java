@@ -4,6 +4,7 @@ import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.meta.LastStop;
+import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogId;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -42,42 +42,28 @@ final class DirectoryRedo {
     /**
      * Reads what the last process left.
      *
-     * @param id the directory's
+     * @param owner the directory's identity
      * @param logs what is there
      */
-    RedoReplay read(UUID id, Collection<LogId> logs) throws IOException {
+    RedoReplay read(MetaProperties owner, Collection<LogId> logs) throws IOException {
         Map<GroupId, Path> directories = new HashMap<>();
         logs.forEach(log -> directories.put(log.group(), path.resolve(log.directoryName())));
-        return RedoReplay.read(files, path, id, directories);
+        return RedoReplay.read(files, path, owner, directories);
     }
 
     /**
      * Writes to the segments of logs again what may be in the journal only.
      *
      * @param found what {@link #read} gave
-     * @param logs what is there
-     * @return the logs that may lack what had been durable
      */
-    List<LogId> replay(RedoReplay found, Collection<LogId> logs, LastStop lastStop) throws IOException {
-        RedoReplay.Result result = write(found);
-        newestLap = result.newestLap();
-        if (!lastStop.mayHaveLostSectors()) {
-            // What was written is there, whatever the journal says.
-            return List.of();
-        }
-        if (result.segments() > 0) {
-            LOG.info("Restored the ends of {} segments in {} from the redo journal", result.segments(), path);
-        }
-        return result.damaged()
-                ? List.copyOf(logs)
-                : logs.stream()
-                        .filter(log -> result.incomplete().contains(log.group()))
-                        .toList();
-    }
-
-    private RedoReplay.Result write(RedoReplay replay) throws IOException {
+    RedoReplay.Result replay(RedoReplay found, LastStop lastStop) throws IOException {
         try {
-            return replay.run(syncing);
+            RedoReplay.Result result = found.run(syncing, lastStop);
+            newestLap = result.newestLap();
+            if (lastStop.mayHaveLostSectors() && result.segments() > 0) {
+                LOG.info("Restored the ends of {} segments in {} from the redo journal", result.segments(), path);
+            }
+            return result;
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {
@@ -90,6 +76,12 @@ final class DirectoryRedo {
     /** Begins the journal anew: nothing that was replayed will be again. */
     void begin(UUID id) throws IOException {
         RedoJournal journal = new RedoJournal(files, path, id, newestLap);
+        try {
+            journal.createMissingFiles();
+        } catch (IOException e) {
+            journal.close();
+            throw e;
+        }
         journal.setBytes(bytes);
         flusher.use(journal);
     }

@@ -18,6 +18,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -161,10 +162,12 @@ public final class LogDirectory {
 
     /** What takes room on the disk. Tried again until there is some. */
     private void begin(MetaProperties expected) throws IOException {
-        HardStateJournal opened = new DirectoryRecovery(files, path, identity, flusher, redo, inventory, stop).run();
+        HardStateJournal opened =
+                new DirectoryRecovery(files, path, identity, flusher, redo, inventory, stop, open.rule()).run();
+        // A directory that has its identity must have its journals.
+        redo.begin(Objects.requireNonNullElse(identity.get(), expected).directoryId());
         identity.takeNew(expected);
         inventory.probeCase(path);
-        redo.begin(identity.get().directoryId());
         journal = opened;
     }
 
@@ -391,7 +394,9 @@ public final class LogDirectory {
                     && failure == null
                     && flusher.failure() == null
                     && open.areClosedCleanly()) {
-                stop.clean();
+                stop.clean(inventory.logs().stream()
+                        .filter(open::closedWithUncommittedEntries)
+                        .toList());
             } else if (failure() != null) {
                 noteFailure(failure());
             }

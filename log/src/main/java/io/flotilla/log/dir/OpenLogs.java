@@ -35,6 +35,10 @@ import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.SegmentPatch;
 import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.verdict.KeepOrAbstain;
+import io.flotilla.log.verdict.LossEvidence;
+import io.flotilla.log.verdict.VoteFloor;
+import io.flotilla.log.verdict.VoteVerdict;
 import io.flotilla.log.write.OpenSegments;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -89,6 +93,9 @@ final class OpenLogs {
     /** Logs that this process has set aside and not opened since. Their absence is no error. */
     private final Set<LogId> setAside = ConcurrentHashMap.newKeySet();
 
+    /** Logs that have closed with entries beyond their commit mark. */
+    private final Set<LogId> uncommitted = ConcurrentHashMap.newKeySet();
+
     OpenLogs(
             FileSystem files,
             Flusher flusher,
@@ -111,6 +118,10 @@ final class OpenLogs {
     /** The files that these logs keep open for appends. */
     OpenSegments segments() {
         return segments;
+    }
+
+    KeepOrAbstain rule() {
+        return rules;
     }
 
     TailCache cache() {
@@ -178,7 +189,7 @@ final class OpenLogs {
     RepairResult repair(LogFiles log, DamagedSpot spot, ByteBuf batches, boolean peersMayLag) throws IOException {
         try {
             SegmentPatch patch = new SegmentPatch(patched, log.directory(), spot, List.of());
-            return peersMayLag ? patch.apply(batches, () -> noteTruncation(log, spot.segment())) : patch.apply(batches);
+            return peersMayLag ? patch.apply(batches, () -> reportLostEnd(log, spot.segment())) : patch.apply(batches);
         } catch (ShortageException e) {
             throw e;
         } catch (IOException e) {
@@ -187,9 +198,9 @@ final class OpenLogs {
     }
 
     /** A repair stops at the commit mark, but the lost end of a log may have held acknowledged entries beyond it. */
-    private static void noteTruncation(LogFiles log, long segment) throws IOException {
+    private void reportLostEnd(LogFiles log, long segment) throws IOException {
         if (SegmentFiles.numbers(log.names(), SegmentFiles.LOG).stream().noneMatch(base -> base > segment)) {
-            log.setForgetful();
+            rules.report(log, LossEvidence.LOST_END);
         }
     }
 
@@ -220,7 +231,7 @@ final class OpenLogs {
             return foreign(request, owner);
         }
         if (lastStop.mayHaveLostSectors() && request.files().has(LogFlag.WRITE_CACHING)) {
-            request.files().set(LogFlag.INCOMPLETE, true);
+            rules.report(request.files(), LossEvidence.LOST_WRITE_CACHE);
         }
         long insistOn = request.losses() == Losses.ACCEPTED ? 0 : commitMark;
         return recover(
@@ -234,6 +245,7 @@ final class OpenLogs {
                         nowMs,
                         lastStop,
                         request.losses(),
+                        rules,
                         formatVersion.getAsInt()),
                 journal);
     }
@@ -246,7 +258,7 @@ final class OpenLogs {
     private void restoreOwner(Request request) throws IOException {
         Path directory = request.files().directory();
         LOG.error("{} in {} is missing or corrupt; rewriting it", PartitionMetadata.FILE, directory);
-        request.files().setForgetful();
+        rules.report(request.files(), LossEvidence.UNIDENTIFIED_LOG);
         PartitionMetadata.restore(files, directory, request.id());
     }
 
@@ -266,10 +278,10 @@ final class OpenLogs {
     }
 
     /** Makes a log; there is nothing to recover. */
-    private OpenResult create(Request request, HardStateJournal journal, boolean forgetful) throws IOException {
+    private OpenResult create(Request request, HardStateJournal journal, boolean replacesLostLog) throws IOException {
         Snapshot empty = Snapshots.empty(request.initialConfiguration());
         Set<LogFlag> flags = EnumSet.noneOf(LogFlag.class);
-        if (forgetful) {
+        if (replacesLostLog && rules.judge(LossEvidence.MISSING_LOG) == VoteVerdict.ABSTAIN) {
             flags.add(LogFlag.FORGETFUL);
         }
         if (request.config().writeCaching()) {
@@ -357,7 +369,9 @@ final class OpenLogs {
             LogState state,
             Set<LogFlag> flags,
             PurgeMarks purgeMarks,
-            RecoveryReport report) {
+            RecoveryReport report)
+            throws IOException {
+        VoteFloor floor = flags.contains(LogFlag.INCOMPLETE) ? VoteFloor.read(request.files()) : VoteFloor.UNKNOWN;
         LogStore store = new LogStore(
                 files,
                 patched,
@@ -374,7 +388,7 @@ final class OpenLogs {
                 removals,
                 marked::add,
                 log -> closed(log, journal));
-        PartitionLog log = new PartitionLog(request.id(), store, request.config(), state, flags, purgeMarks);
+        PartitionLog log = new PartitionLog(request.id(), store, request.config(), state, flags, floor, purgeMarks);
         if (open.putIfAbsent(request.id().directoryName(), log) != null) {
             throw new IllegalStateException("Log " + request.id().directoryName() + " is open");
         }
@@ -390,12 +404,16 @@ final class OpenLogs {
         } else {
             // A log that closes without a snapshot has nothing else to say how far it is committed.
             markCommitted(log, journal);
+            if (log.lastIndex() > log.commitMark()) {
+                uncommitted.add(log.id());
+            }
         }
         open.remove(log.id().directoryName(), log);
     }
 
     /** A log that is not open has left the directory. */
     void removed(LogId id) {
+        uncommitted.remove(id);
         unsynced.remove(id.directoryName());
     }
 
@@ -413,6 +431,10 @@ final class OpenLogs {
         if (open.containsKey(id.directoryName())) {
             throw new IllegalStateException("Log " + id.directoryName() + " is open");
         }
+    }
+
+    boolean closedWithUncommittedEntries(LogId id) {
+        return uncommitted.contains(id);
     }
 
     /** Whether no log is open, and each was synced when it closed. */

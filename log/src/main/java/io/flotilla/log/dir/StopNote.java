@@ -7,6 +7,7 @@ import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +51,11 @@ final class StopNote {
     /** How the last process ended. */
     LastStop last() {
         return last;
+    }
+
+    /** What the last process recorded if it stopped cleanly. {@link #running} removes that record. */
+    StopSeal seal() throws IOException {
+        return new StopSeal(files, directory, last == LastStop.CLEAN ? LastStop.seal(files, directory) : "");
     }
 
     /**
@@ -133,13 +139,13 @@ final class StopNote {
         }
     }
 
-    /** All is written and synced. */
-    void clean() {
+    /** All is written and synced. The given logs have entries beyond their commit marks. */
+    void clean(List<LogId> uncommitted) {
         if (!unrecovered.isEmpty()) {
             return;
         }
         try {
-            write(() -> LastStop.clean(files, directory));
+            write(() -> LastStop.clean(files, directory, StopSeal.of(files, directory, uncommitted)));
         } catch (IOException e) {
             LOG.warn("Cannot record the clean shutdown of {}: {}", directory, e.toString());
         }

@@ -18,18 +18,19 @@ public final class BitFlip {
      * @param bytes how many there are; the cost grows with it
      */
     public static boolean explains(int found, int noted, long bytes) {
-        int difference = found ^ noted;
-        if (Integer.bitCount(difference) <= 1) {
-            return true;
-        }
+        return Integer.bitCount(found ^ noted) <= 1 || locate(found, noted, bytes) >= 0;
+    }
+
+    /** Returns the position of the byte in which one flipped bit {@link #explains} the difference, or -1. */
+    public static long locate(int found, int noted, long bytes) {
         // A CRC is linear: what a flipped bit changes depends only on how many bits follow it.
         int change = POLYNOMIAL;
-        for (long bit = bytes * Byte.SIZE; bit > 0; bit--) {
-            if (change == difference) {
-                return true;
+        for (long bit = bytes * Byte.SIZE - 1; bit >= 0; bit--) {
+            if (change == (found ^ noted)) {
+                return bit / Byte.SIZE;
             }
             change = change >>> 1 ^ -(change & 1) & POLYNOMIAL;
         }
-        return false;
+        return -1;
     }
 }

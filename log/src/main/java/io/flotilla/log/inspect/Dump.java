@@ -392,7 +392,9 @@ public final class Dump {
             return;
         }
         RedoLap lap = RedoLap.read(files, file, owner.get().directoryId());
-        out.accept(new Fact("redo-lap").with("lap", lap.lap()).with("frames", lap.frames()));
+        if (lap.lap() != RedoLap.NONE || lap.isBlank()) {
+            out.accept(new Fact("redo-lap").with("lap", lap.lap()).with("frames", lap.frames()));
+        }
         for (RedoLap.Entry entry : lap.entries()) {
             Fact fact = new Fact(entry.length() == 0 ? "redo-barrier" : "redo-append")
                     .with("frame", entry.frame())
@@ -405,7 +407,7 @@ public final class Dump {
                                     .with("position", entry.position())
                                     .with("bytes", entry.length()));
         }
-        if (lap.isDamaged()) {
+        if (lap.isDamaged() || lap.isAmbiguous()) {
             problem(lap.wholeBytes(), RedoLap.DAMAGE);
         }
     }

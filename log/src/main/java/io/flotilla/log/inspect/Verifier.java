@@ -150,9 +150,12 @@ public final class Verifier {
     private RedoLap lap(Path file, UUID id) throws IOException {
         RedoLap lap = RedoLap.read(files, file, id);
         // While it is being written, what was read first may be older than what was read last.
-        long again = lap.isDamaged() ? RedoLap.read(files, file, id).wholeBytes() : 0;
-        if (lap.isDamaged() && again == lap.wholeBytes()) {
+        boolean isCorrupt = lap.isDamaged() || lap.isAmbiguous();
+        long again = isCorrupt ? RedoLap.read(files, file, id).wholeBytes() : 0;
+        if (isCorrupt && again == lap.wholeBytes()) {
             damage(file, lap.wholeBytes(), RedoLap.DAMAGE);
+        } else if (lap.isBlank() && owner.orElseThrow().formatVersion() >= RedoJournal.REQUIRED_SINCE_FORMAT) {
+            report(new Problem(!stoppedCleanly, file, 0, "is missing, or has no frame"));
         }
         return lap;
     }

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  *
  * <p>A file gets its name with one frame in it at least, synced. A later one that is not whole was being written when the process
  * ended, unless another says that it had been synced: then the file is damaged; so it is if the frame is whole but for one
- * flipped bit. Else, after a power loss, a damaged last frame cannot be told from one being written.
+ * flipped bit. A crash leaves only the beginning of a frame or, after a power loss, sectors of zeros in it.
  */
 final class JournalFrames {
     private static final int MAGIC = 0x464C4A31;
@@ -34,6 +34,7 @@ final class JournalFrames {
     private static final int COUNT = 16;
     private static final int HEADER = 20;
     private static final int GROUP = 37;
+    private static final int SECTOR = 512;
     private static final int MOST_GROUPS = 4096;
 
     /** Stands in the first frame of a file that knows no group. */
@@ -121,14 +122,27 @@ final class JournalFrames {
                 target.accept(group, known ? state : null);
             }
         }
-        return new Replayed(damaged < 0 ? content.length : damaged, damaged >= 0);
+        return new Replayed(damaged < 0 ? content.length : damaged, damaged >= 0 || content.length < synced);
     }
 
     /** Whether a frame that is not whole was being written when the process ended. */
     private static boolean isTorn(ByteBuffer in, int bad, LastStop lastStop) {
         return !isKnownSynced(in, bad)
-                && (lastStop.mayHaveLostSectors() || lastStop == LastStop.KILLED && endsWithin(in, bad))
+                && lastStop != LastStop.CLEAN
+                && (endsWithin(in, bad) || lastStop.mayHaveLostSectors() && lacksSector(in, bad))
                 && !isWholeButForOneBit(in, bad);
+    }
+
+    /** Whether a sector between a bad frame's start and the next whole frame has only zeros from that start on. */
+    private static boolean lacksSector(ByteBuffer in, int bad) {
+        int end = nextFrame(in, bad + 1);
+        for (int from = bad; from < end; from += SECTOR - from % SECTOR) {
+            int length = Math.min(SECTOR - from % SECTOR, in.limit() - from);
+            if (in.slice(from, length).equals(ByteBuffer.allocate(length))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a later frame says that this one had been synced. */

@@ -62,9 +62,15 @@ public enum LastStop {
         SmallFiles.replace(files, directory.resolve(FILE), RUNNING + " " + files.bootId() + " " + before);
     }
 
-    /** Notes a good end, after everything else was synced. */
-    public static void clean(FileSystem files, Path directory) throws IOException {
-        SmallFiles.replace(files, directory.resolve(FILE), CLEAN.name());
+    /** Notes a good end, after everything else was synced. Older releases ignore the seal. */
+    public static void clean(FileSystem files, Path directory, String seal) throws IOException {
+        SmallFiles.replace(files, directory.resolve(FILE), CLEAN + " " + seal);
+    }
+
+    /** Returns the text that {@link #clean} stored, or an empty one if the file says something else by now. The file must exist. */
+    public static String seal(FileSystem files, Path directory) throws IOException {
+        String[] words = SmallFiles.readText(files, directory.resolve(FILE)).split(" ", 2);
+        return words.length == 2 && words[0].equals(CLEAN.name()) ? words[1] : "";
     }
 
     /**

@@ -14,6 +14,9 @@ import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Quarantine;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.log.verdict.KeepOrAbstain;
+import io.flotilla.log.verdict.LossEvidence;
+import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -25,8 +28,8 @@ import java.util.List;
 /**
  * Opens a log's files after a stop or a crash: the newest good snapshot, then every batch after it, each checked. What an
  * interrupted write explains is cut off the end. Damage below what is known to be committed is never cut: it is to be
- * repaired from other replicas. Damage after that may have been acknowledged and may not: it is cut too, kept aside, and the
- * replica is marked as forgetful, so that it does not vote as if it remembered. Blocking; used once.
+ * repaired from other replicas. Damage after that may have been acknowledged and may not: it is cut too, and kept aside.
+ * {@link KeepOrAbstain} gets the evidence before each cut. Blocking; used once.
  */
 public final class Recovery {
     /** How it ended. */
@@ -53,6 +56,7 @@ public final class Recovery {
     private final long nowMs;
     private final LastStop lastStop;
     private final Losses losses;
+    private final KeepOrAbstain rule;
     private final AbortRecovery aborts;
     private final IndexRecovery indexes;
     private final List<String> notes = new ArrayList<>();
@@ -86,6 +90,7 @@ public final class Recovery {
             long nowMs,
             LastStop lastStop,
             Losses losses,
+            KeepOrAbstain rule,
             int formatVersion) {
         this.files = files;
         this.logFiles = logFiles;
@@ -95,6 +100,7 @@ public final class Recovery {
         this.nowMs = nowMs;
         this.lastStop = lastStop;
         this.losses = losses;
+        this.rule = rule;
         this.aborts = new AbortRecovery(files, directory, formatVersion);
         this.indexes = new IndexRecovery(files, directory, config.indexIntervalBytes());
     }
@@ -117,6 +123,9 @@ public final class Recovery {
         Outcome damaged = start.run(storedConfiguration, initialConfiguration, isCheckedInFull);
         if (damaged != null) {
             return damaged;
+        }
+        if (losses == Losses.ACCEPTED) {
+            rule.report(logFiles, LossEvidence.ACCEPTED_LOSS);
         }
         state = start.state();
         commitMark = start.commitMark();
@@ -142,13 +151,13 @@ public final class Recovery {
         try (FileHandle file = files.open(SegmentFiles.log(directory, segment.baseOffset()), FileSystem.Access.WRITE)) {
             long before = segment.size();
             TailScan scan = new TailScan(file, state, config, nowMs, commitMark, lastStop, aborts, indexes);
-            TailScan.Result result = scan.run();
+            String badBatch = scan.run();
             scanned += segment.size() - before;
             // What begins within this one was merged into it.
             List<Long> later = present.stream()
                     .filter(base -> base > segment.baseOffset() && base >= state.endOffset())
                     .toList();
-            String reason = result.reason();
+            String reason = badBatch;
             if (reason == null && !later.isEmpty()) {
                 if (later.get(0) == state.endOffset()) {
                     return null;
@@ -156,7 +165,7 @@ public final class Recovery {
                 reason = "ends at offset " + state.endOffset() + ", but the next segment begins at " + later.get(0);
             }
             if (state.lastIndex() < commitMark) {
-                boolean gap = result.reason() == null && !later.isEmpty();
+                boolean gap = badBatch == null && !later.isEmpty();
                 return damagedHere(
                         (reason == null ? "the log ends at index " + state.lastIndex() : reason) + ", though index "
                                 + commitMark + " was durable and committed",
@@ -165,14 +174,15 @@ public final class Recovery {
             if (losses == Losses.ACCEPTED && state.endOffset() < state.logStartOffset()) {
                 return damagedHere("no data is left after the log start offset", null);
             }
-            boolean torn = result.torn() && later.isEmpty() && losses != Losses.ACCEPTED;
-            boolean isDamage = reason != null && !torn;
+            LossEvidence evidence = reason == null ? null : evidence(scan, later);
+            boolean isDamage = evidence == LossEvidence.CORRUPT_TAIL
+                    || evidence == LossEvidence.AMBIGUOUS_TAIL && scan.hasFlippedBit();
             if (isDamage && losses == Losses.REFUSED) {
                 return damagedHere(reason, null);
             }
             try {
-                if (isDamage) {
-                    cutDamage(file, reason, later);
+                if (evidence != null) {
+                    prepareCut(file, scan, evidence, reason, later);
                 }
                 return finish(file, scan, reason);
             } catch (ShortageException e) {
@@ -201,9 +211,19 @@ public final class Recovery {
                 commitMark);
     }
 
-    /** Takes what may have been acknowledged off the log; before anything else the replica is marked as forgetful. */
-    private void cutDamage(FileHandle file, String reason, List<Long> later) throws IOException {
-        logFiles.setForgetful();
+    private LossEvidence evidence(TailScan scan, List<Long> later) throws IOException {
+        // A segment is synced before the next one begins.
+        return later.isEmpty() && losses != Losses.ACCEPTED ? scan.evidence() : LossEvidence.CORRUPT_TAIL;
+    }
+
+    /** Stores the verdict on the log's bad tail, and quarantines what the replica may have acknowledged. */
+    private void prepareCut(FileHandle file, TailScan scan, LossEvidence evidence, String reason, List<Long> later)
+            throws IOException {
+        boolean isAmbiguous = evidence == LossEvidence.AMBIGUOUS_TAIL;
+        rule.report(logFiles, evidence, isAmbiguous ? scan.floor() : VoteFloor.UNKNOWN);
+        if (evidence == LossEvidence.UNFINISHED_WRITE) {
+            return;
+        }
         Quarantine quarantine = new Quarantine(files, directory);
         if (losses == Losses.ACCEPTED) {
             quarantine.keepRest(state.active().baseOffset(), state.active().size());
@@ -214,9 +234,11 @@ public final class Recovery {
         for (int i = later.size() - 1; i >= 0; i--) {
             quarantine.keep(later.get(i));
         }
-        notes.add("corruption that no interrupted write explains, after index " + state.lastIndex() + ": " + reason
-                + "; the removed bytes are quarantined"
-                + (losses == Losses.ACCEPTED ? "" : ", and this replica does not vote until its leader readmits it"));
+        String cause = isAmbiguous ? "a torn write or corruption" : "corruption that no interrupted write explains";
+        String vote =
+                isAmbiguous ? "helps elect no leader that may lack them" : "does not vote until its leader readmits it";
+        notes.add(cause + ", after index " + state.lastIndex() + ": " + reason + "; the removed bytes are quarantined"
+                + (losses == Losses.ACCEPTED || losses == Losses.REFUSED ? "" : ", and this replica " + vote));
     }
 
     private Outcome finish(FileHandle last, TailScan scan, String cutReason) throws IOException {

@@ -4,6 +4,8 @@ import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ParallelIo;
 import io.flotilla.log.fs.PatchedFiles;
+import io.flotilla.log.meta.LastStop;
+import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
@@ -16,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
@@ -36,6 +37,10 @@ public final class RedoReplay {
     private final List<RedoLap> laps = new ArrayList<>();
     private final long newestLap;
     private final boolean damaged;
+    private final boolean ambiguous;
+
+    /** Frames may be gone that came after all that can be read. */
+    private final boolean lacksEnd;
 
     /**
      * What was done.
@@ -43,11 +48,19 @@ public final class RedoReplay {
      * @param newestLap the journal's; {@link RedoLap#NONE} if there was none
      * @param segments how many were written to
      * @param damaged whether bytes may be lost that had been synced to the journal: of which logs cannot be known
+     * @param ambiguous whether the last frame may have been synced, though it cannot be read
      * @param incomplete groups of whose segments something is gone that the journal does not hold
+     * @param lackingSegment groups that appended to a later segment than their newest
      */
-    public record Result(long newestLap, int segments, boolean damaged, Set<GroupId> incomplete) {}
+    public record Result(
+            long newestLap,
+            int segments,
+            boolean damaged,
+            boolean ambiguous,
+            Set<GroupId> incomplete,
+            Set<GroupId> lackingSegment) {}
 
-    private RedoReplay(FileSystem files, Map<GroupId, Path> logs, RedoLap first, RedoLap second) {
+    private RedoReplay(FileSystem files, Map<GroupId, Path> logs, RedoLap first, RedoLap second, boolean isRequired) {
         this.files = files;
         this.logs = logs;
         RedoLap newer = first.lap() > second.lap() ? first : second;
@@ -55,7 +68,9 @@ public final class RedoReplay {
         newestLap = newer.lap();
         // What was appended before the lap before is in the segments.
         boolean olderCounts = older.lap() == newestLap - 1;
-        damaged = newer.isDamaged() || newer.hasLost(older) || olderCounts && older.isDamaged();
+        lacksEnd = isRequired && (first.isBlank() || second.isBlank() || newer.isTruncated());
+        ambiguous = newer.isAmbiguous();
+        damaged = lacksEnd || newer.isDamaged() || newer.hasLost(older) || olderCounts && older.isDamaged();
         // What cannot be read may say that something in the older one does not count any more.
         if (olderCounts && !newer.isDamaged() && !newer.hasLost(older)) {
             laps.add(older);
@@ -67,16 +82,18 @@ public final class RedoReplay {
      * Reads the journal.
      *
      * @param path the log directory
-     * @param id its id
+     * @param owner its identity
      * @param logs where the logs are that are there
      */
-    public static RedoReplay read(FileSystem files, Path path, UUID id, Map<GroupId, Path> logs) throws IOException {
+    public static RedoReplay read(FileSystem files, Path path, MetaProperties owner, Map<GroupId, Path> logs)
+            throws IOException {
         return new RedoReplay(
                 // The last sector of a segment may be bad, which concerns its log alone.
                 new PatchedFiles(files),
                 logs,
-                RedoLap.read(files, RedoJournal.file(path, 0), id),
-                RedoLap.read(files, RedoJournal.file(path, 1), id));
+                RedoLap.read(files, RedoJournal.file(path, 0), owner.directoryId()),
+                RedoLap.read(files, RedoJournal.file(path, 1), owner.directoryId()),
+                owner.formatVersion() >= RedoJournal.REQUIRED_SINCE_FORMAT);
     }
 
     /**
@@ -106,10 +123,13 @@ public final class RedoReplay {
      * @throws io.flotilla.log.fs.ShortageException when there is no room for it, or no file can be opened: it may be done again
      * @throws IOException when the disk failed: what is durable is unknown
      */
-    public Result run(Executor syncing) throws IOException {
+    public Result run(Executor syncing, LastStop lastStop) throws IOException {
         Set<GroupId> incomplete = ConcurrentHashMap.newKeySet();
-        Map<GroupId, List<Piece>> pieces = pieces();
-        if (damaged) {
+        Set<GroupId> lackingSegment = ConcurrentHashMap.newKeySet();
+        // A lost frame may have voided entries, so replay them only if the segments may need them.
+        boolean isNeedless = lacksEnd && !lastStop.mayHaveLostSectors();
+        Map<GroupId, List<Piece>> pieces = isNeedless ? new LinkedHashMap<>() : pieces();
+        if (damaged || ambiguous) {
             // What cannot be read may have been written by a killed process, and not be on the disk yet.
             logs.keySet().forEach(group -> pieces.putIfAbsent(group, List.of()));
         }
@@ -117,11 +137,15 @@ public final class RedoReplay {
         List<GroupId> groups =
                 pieces.keySet().stream().filter(logs::containsKey).toList();
         ParallelIo.forEach(files, groups, syncing, group -> {
-            if (!write(logs.get(group), pieces.get(group))) {
+            long newest = newestSegment(logs.get(group));
+            if (pieces.get(group).stream().anyMatch(piece -> piece.baseOffset() > newest)) {
+                lackingSegment.add(group);
+            }
+            if (newest != NO_SEGMENT && !write(logs.get(group), newest, pieces.get(group))) {
                 incomplete.add(group);
             }
         });
-        return new Result(newestLap, groups.size(), damaged, incomplete);
+        return new Result(newestLap, groups.size(), damaged, ambiguous, incomplete, lackingSegment);
     }
 
     /** Bytes that are to be written to a segment. */
@@ -148,11 +172,7 @@ public final class RedoReplay {
     }
 
     /** Returns false if there is a gap before something. */
-    private boolean write(Path directory, List<Piece> pieces) throws IOException {
-        long newest = newestSegment(directory);
-        if (newest == NO_SEGMENT) {
-            return true;
-        }
+    private boolean write(Path directory, long newest, List<Piece> pieces) throws IOException {
         try (FileHandle handle = files.open(SegmentFiles.log(directory, newest), FileSystem.Access.WRITE)) {
             boolean complete = write(handle, newest, pieces);
             handle.sync();

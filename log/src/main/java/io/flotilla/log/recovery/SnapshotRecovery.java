@@ -101,9 +101,6 @@ final class SnapshotRecovery {
             return new Outcome.Damaged(
                     new Damage(directory, 0, reason), null, Remains.withoutBeginning(LogEnd.offset(files, directory)));
         }
-        if (losses == Losses.ACCEPTED) {
-            logFiles.setForgetful();
-        }
         Outcome damaged = null;
         for (Snapshot snapshot : snapshots) {
             commitMark = Math.max(commitMark, snapshot.index());

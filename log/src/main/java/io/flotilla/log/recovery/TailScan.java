@@ -5,10 +5,10 @@ import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.segment.BatchFileScan;
 import io.flotilla.log.segment.LogState;
+import io.flotilla.log.verdict.LossEvidence;
+import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.wire.record.RecordBatch;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -21,14 +21,6 @@ final class TailScan {
 
     /** Ends a scan without being a problem. */
     private static final String PAUSE = "pause";
-
-    /**
-     * How the scan ended.
-     *
-     * @param reason why before the file's end; null if it got there
-     * @param torn whether an interrupted write explains it
-     */
-    record Result(String reason, boolean torn) {}
 
     private final FileHandle file;
     private final LogState state;
@@ -65,8 +57,8 @@ final class TailScan {
         this.lastBatch = start;
     }
 
-    /** Reads from the end of what the state knows of the active segment. */
-    Result run() throws IOException {
+    /** Reads from the end of what the state knows of the active segment. Returns why it stopped before the file's end, or null. */
+    String run() throws IOException {
         BatchFileScan scan = new BatchFileScan(file, start, size);
         String reason = scan.run(this::take);
         while (reason != null) {
@@ -80,7 +72,7 @@ final class TailScan {
             }
             reason = scan.run(this::take);
         }
-        return reason == null ? new Result(null, false) : judge(reason);
+        return reason;
     }
 
     private String take(RecordBatch batch) {
@@ -115,54 +107,19 @@ final class TailScan {
         file.truncate(end);
     }
 
-    /** Judges a place where no good batch begins. */
-    private Result judge(String reason) throws IOException {
+    /** Classifies the bytes at which the scan stopped. */
+    LossEvidence evidence() throws IOException {
         long position = state.active().size();
-        boolean lacksSectors = torn.lacksSectors(position, state.endOffset());
-        if (lacksSectors && !torn.isFarFromEnd(position)) {
-            return new Result(reason, true);
-        }
-        if (!lacksSectors && !torn.isCutShort(position, state.endOffset())) {
-            return new Result(reason, false);
-        }
-        long found = goodBatchAfter(position);
-        return found < 0
-                ? new Result(reason, true)
-                : new Result(reason + ", but a good batch follows at byte " + found, false);
+        return torn.classify(position, state.endOffset(), position == 0 || position > start);
     }
 
-    private long goodBatchAfter(long bad) throws IOException {
-        RecordBatch batch = new RecordBatch();
-        for (long position = bad + 1; position <= size - RecordBatch.HEADER_BYTES; ) {
-            ByteBuf piece = read(position, (int) Math.min(PIECE_BYTES, size - position));
-            int last = piece.readableBytes() - RecordBatch.HEADER_BYTES;
-            for (int at = 0; at <= last; at++) {
-                batch.wrap(piece, at);
-                if (isPlausible(batch, size - position - at) && isGood(position + at, batch.sizeInBytes())) {
-                    return position + at;
-                }
-            }
-            position += last + 1;
-        }
-        return -1;
+    /** The last batch of an ambiguous tail. */
+    VoteFloor floor() throws IOException {
+        return torn.lastBatch(state);
     }
 
-    private boolean isPlausible(RecordBatch batch, long room) {
-        long ahead = batch.baseOffset() - state.endOffset();
-        return batch.magic() == RecordBatch.MAGIC_V2
-                && ahead >= 0
-                && ahead <= Integer.MAX_VALUE
-                && batch.sizeInBytes() >= RecordBatch.HEADER_BYTES
-                && batch.sizeInBytes() <= room;
-    }
-
-    private boolean isGood(long position, int length) throws IOException {
-        return new RecordBatch().wrap(read(position, length), 0).isCrcValid();
-    }
-
-    private ByteBuf read(long position, int length) throws IOException {
-        ByteBuf bytes = Unpooled.buffer(length);
-        file.read(bytes.nioBuffer(0, length), position);
-        return bytes.setIndex(0, length);
+    /** Whether a flipped bit explains an ambiguous tail better than a torn write does. */
+    boolean hasFlippedBit() throws IOException {
+        return torn.hasFlippedBit(state.active().size(), state.endOffset());
     }
 }

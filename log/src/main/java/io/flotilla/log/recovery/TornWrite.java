@@ -4,6 +4,9 @@ import io.flotilla.log.fs.BitFlip;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.TornTail;
 import io.flotilla.log.meta.LastStop;
+import io.flotilla.log.segment.LogState;
+import io.flotilla.log.verdict.LossEvidence;
+import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
@@ -16,8 +19,7 @@ import java.util.zip.CRC32C;
  * Tells what an interrupted write leaves at the end of a segment file from damage. The file was only ever appended to, and
  * cut, durably, before it was appended to again. So a killed process leaves the beginning of a batch at the very end, and
  * nothing after it. A power loss, besides, leaves out whole sectors of what was not synced: those read as zeros, because
- * nothing was there before. Anything else is damage (Protocol-Aware Recovery, FAST 2018); so is a batch that is whole but for
- * one flipped bit, whatever zeros its records have, unless {@link #restoreTail} corrects that bit.
+ * nothing was there before. Records may hold zeros too, so such a sector does not prove that a bad batch was torn.
  */
 final class TornWrite {
     private static final int SECTOR = 512;
@@ -39,51 +41,151 @@ final class TornWrite {
     }
 
     /**
-     * Whether what begins at a position is the beginning of a batch that the file ends within.
+     * Classifies the bytes from a position on, where no intact batch begins.
      *
      * @param offset base offset of the batch that belongs there
+     * @param followsIntactBatch whether the bytes before are checked; if not, zeros may be the end of a larger corruption
      */
-    boolean isCutShort(long position, long offset) throws IOException {
-        ByteBuf header = read(position, RecordBatch.HEADER_BYTES);
+    LossEvidence classify(long position, long offset, boolean followsIntactBatch) throws IOException {
         if (lastStop == LastStop.CLEAN) {
+            return LossEvidence.CORRUPT_TAIL;
+        }
+        long writtenEnd = writtenEnd(position);
+        if (isUnfinished(position, offset, writtenEnd)) {
+            return followsIntactBatch || writtenEnd > position
+                    ? LossEvidence.UNFINISHED_WRITE
+                    : LossEvidence.AMBIGUOUS_TAIL;
+        }
+        return lastStop.mayHaveLostSectors() && mayLackSectors(position, offset)
+                ? LossEvidence.AMBIGUOUS_TAIL
+                : LossEvidence.CORRUPT_TAIL;
+    }
+
+    /** Follows the headers of an ambiguous tail, which begins at the state's end, to the last batch that has its full length. */
+    VoteFloor lastBatch(LogState state) throws IOException {
+        long position = state.active().size();
+        long offset = state.endOffset();
+        long index = state.lastIndex() + 1;
+        int term = state.termStarts().lastTerm();
+        long writtenEnd = writtenEnd(position);
+        VoteFloor last = VoteFloor.UNKNOWN;
+        while (!isUnfinished(position, offset, writtenEnd)) {
+            RecordBatch batch = header(position);
+            if (!isHeader(batch, offset)
+                    || !fits(batch.sizeInBytes(), position)
+                    || batch.partitionLeaderEpoch() < term) {
+                return VoteFloor.UNKNOWN;
+            }
+            term = batch.partitionLeaderEpoch();
+            last = new VoteFloor(term, index);
+            position += batch.sizeInBytes();
+            offset = batch.nextOffset();
+            index += batch.isRaftEntry() ? 1 : batch.offsetCount();
+        }
+        return last;
+    }
+
+    /** Whether one flipped bit in a written sector explains an ambiguous tail's first batch. One torn batch of 1 MB in 500 looks so by chance. */
+    boolean hasFlippedBit(long position, long offset) throws IOException {
+        if (size - position < RecordBatch.HEADER_BYTES || lacksHeader(position, offset)) {
             return false;
         }
-        if (header.readableBytes() < RecordBatch.HEADER_BYTES) {
-            return lastStop.mayHaveLostSectors() || isBeginning(header, offset);
+        RecordBatch batch = header(position);
+        int found = crc(position, batch.sizeInBytes());
+        long flipped = BitFlip.locate(found, (int) batch.crc(), batch.sizeInBytes() - (long) CHECKED_FROM);
+        return Integer.bitCount(found ^ (int) batch.crc()) <= 1
+                || flipped >= 0 && !isZero(read((position + CHECKED_FROM + flipped) / SECTOR * SECTOR, SECTOR));
+    }
+
+    /** Where the file ends without the sectors of zeros that a power loss may have left at its end; no less than {@code from}. */
+    private long writtenEnd(long from) throws IOException {
+        long end = size;
+        while (end > from && lastStop.mayHaveLostSectors()) {
+            long start = Math.max(from, (end - 1) / SECTOR * SECTOR);
+            if (!isZero(read(start, (int) (end - start)))) {
+                break;
+            }
+            end = start;
         }
-        RecordBatch batch = new RecordBatch().wrap(header, 0);
+        return end;
+    }
+
+    /** Whether the written bytes end within the batch at a position. What its records hold does not matter. */
+    private boolean isUnfinished(long position, long offset, long writtenEnd) throws IOException {
+        if (writtenEnd - position < RecordBatch.HEADER_BYTES) {
+            return lastStop.mayHaveLostSectors() || isBeginning(read(position, Long.BYTES), offset);
+        }
+        RecordBatch batch = header(position);
+        long end = position + batch.sizeInBytes();
+        // Zeros that end with the batch may be its own.
+        return isHeader(batch, offset) && end > writtenEnd && end != size && !hasWrongLength(batch, position);
+    }
+
+    /** Whether unwritten sectors can explain the bad batch at a position. */
+    private boolean mayLackSectors(long position, long offset) throws IOException {
+        // Only a batch that is written alone leaves more unsynced bytes.
+        boolean mustBeLast = size - position > LogWriter.MOST_UNSYNCED_BYTES;
+        if (lacksHeader(position, offset)) {
+            return !mustBeLast || !endsWithLaterBatches(position, offset);
+        }
+        RecordBatch batch = header(position);
+        long end = position + batch.sizeInBytes();
         return isHeader(batch, offset)
-                && batch.sizeInBytes() > size - position
-                && !isWholeButForOneBit(batch, position, offset);
+                && (mustBeLast ? end == size : end <= size)
+                && lacksSector(position, end, offset)
+                && !hasWrongLength(batch, position);
     }
 
-    /** Whether more follows a position than is written between two syncs, unless that is a single batch. */
-    boolean isFarFromEnd(long position) {
-        return size - position > LogWriter.MOST_UNSYNCED_BYTES;
+    /** Whether the batch is intact but for its length, which no CRC covers: its CRC matches up to the next batch or the file's end. */
+    private boolean hasWrongLength(RecordBatch batch, long position) throws IOException {
+        CRC32C crc = new CRC32C();
+        int stored = (int) batch.crc();
+        for (long at = position + CHECKED_FROM; at < size; ) {
+            for (byte next : read(at, PIECE_BYTES).array()) {
+                crc.update(next);
+                at++;
+                if ((int) crc.getValue() == stored && isBeginning(read(at, Long.BYTES), batch.nextOffset())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
-    /**
-     * Whether sectors of the batch that belongs at a position, as far as it can be told where it ends, were never written.
-     * {@linkplain #isFarFromEnd Far from the end} it must have been written alone, so that no good batch may follow either.
-     */
-    boolean lacksSectors(long position, long offset) throws IOException {
-        if (!lastStop.mayHaveLostSectors()) {
-            return false;
-        }
-        // Where the header does not tell how long the batch is, the missing sector must be the header's.
-        long length = RecordBatch.HEADER_BYTES;
-        if (size - position >= RecordBatch.HEADER_BYTES) {
-            RecordBatch batch = new RecordBatch().wrap(read(position, RecordBatch.HEADER_BYTES), 0);
-            if (isWholeButForOneBit(batch, position, offset)) {
-                return false;
-            }
-            // A batch that was written alone goes on to the end of the file.
-            boolean mayEndThere = !isFarFromEnd(position) || batch.sizeInBytes() >= size - position;
-            if (isHeader(batch, offset) && mayEndThere) {
-                length = Math.max(length, batch.sizeInBytes());
+    /** Whether an intact batch follows a position, and headers lead from it to the file's end. Batches in a record's value end earlier. */
+    private boolean endsWithLaterBatches(long bad, long offset) throws IOException {
+        for (long at = nextIntactBatch(bad + 1, offset); at >= 0; at = nextIntactBatch(at, offset)) {
+            RecordBatch batch = header(at);
+            long next = batch.baseOffset();
+            while (isHeader(batch, next) && batch.sizeInBytes() >= RecordBatch.HEADER_BYTES) {
+                at += batch.sizeInBytes();
+                next = batch.nextOffset();
+                if (size - at < RecordBatch.HEADER_BYTES) {
+                    return at >= size;
+                }
+                batch = header(at);
             }
         }
-        return lacksSector(position, Math.min(size, position + length), offset);
+        return false;
+    }
+
+    /** The position of the next intact batch with at least this base offset, or -1. */
+    private long nextIntactBatch(long from, long offset) throws IOException {
+        RecordBatch batch = new RecordBatch();
+        for (long position = from; position <= size - RecordBatch.HEADER_BYTES; ) {
+            ByteBuf piece = read(position, PIECE_BYTES);
+            for (int at = 0; at <= piece.readableBytes() - RecordBatch.HEADER_BYTES; at++, position++) {
+                long ahead = batch.wrap(piece, at).baseOffset() - offset;
+                if (batch.magic() == RecordBatch.MAGIC_V2
+                        && ahead >= 0
+                        && ahead <= Integer.MAX_VALUE
+                        && fits(batch.sizeInBytes(), position)
+                        && crc(position, batch.sizeInBytes()) == (int) batch.crc()) {
+                    return position;
+                }
+            }
+        }
+        return -1;
     }
 
     /**
@@ -96,7 +198,7 @@ final class TornWrite {
         if (!lastStop.mayHaveLostSectors() || size - position < RecordBatch.HEADER_BYTES) {
             return false;
         }
-        RecordBatch header = new RecordBatch().wrap(read(position, RecordBatch.HEADER_BYTES), 0);
+        RecordBatch header = header(position);
         int length = header.sizeInBytes();
         if (!isHeader(header, offset) || !fits(length, position)) {
             return false;
@@ -128,28 +230,12 @@ final class TornWrite {
         return bytes.readableBytes() < Long.BYTES || bytes.getLong(0) == offset;
     }
 
-    /**
-     * Whether the batch that belongs at a position is all there, but for one bit of it.
-     *
-     * @param batch its header
-     * @param offset its base offset
-     */
-    private boolean isWholeButForOneBit(RecordBatch batch, long position, long offset) throws IOException {
-        if (Long.bitCount(batch.baseOffset() ^ offset) > 1) {
-            return false;
-        }
-        int stored = (int) batch.crc();
-        int length = batch.sizeInBytes();
-        if (fits(length, position) && BitFlip.explains(crc(position, length), stored, length - (long) CHECKED_FROM)) {
-            return true;
-        }
-        for (int bit = 0; bit < Integer.SIZE; bit++) {
-            int other = LENGTH_COUNTS_FROM + (length - LENGTH_COUNTS_FROM ^ 1 << bit);
-            if (fits(other, position) && crc(position, other) == stored) {
-                return true;
-            }
-        }
-        return false;
+    private RecordBatch header(long position) throws IOException {
+        return new RecordBatch().wrap(read(position, RecordBatch.HEADER_BYTES), 0);
+    }
+
+    private boolean lacksHeader(long position, long offset) throws IOException {
+        return lacksSector(position, position + RecordBatch.HEADER_BYTES, offset);
     }
 
     private boolean fits(int length, long position) {

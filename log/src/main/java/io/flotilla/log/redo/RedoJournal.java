@@ -38,6 +38,9 @@ public final class RedoJournal {
     /** How much of the disk a journal takes unless something else is said, in bytes. */
     public static final long DEFAULT_BYTES = 64L << 20;
 
+    /** From this format version on, both files exist, begin with a frame, and go on after the newest lap's last frame. */
+    public static final int REQUIRED_SINCE_FORMAT = 6;
+
     private static final int LAPS = 2;
     /** A start reads a whole file into memory. With some room for barriers, which are written also to a full one. */
     private static final long MOST_LAP_BYTES = SmallFiles.MOST_BYTES / 2;
@@ -91,7 +94,7 @@ public final class RedoJournal {
     private volatile long lapBytes = DEFAULT_BYTES / LAPS;
 
     /**
-     * A journal whose files are made when they are first needed, or begun anew.
+     * A journal whose files grow when they are first needed, or begun anew.
      *
      * @param directory the log directory, and its id
      * @param found the newest lap that was found there and replayed, or {@link RedoLap#NONE}
@@ -106,7 +109,29 @@ public final class RedoJournal {
         if (found != RedoLap.NONE) {
             open(present());
             begin(present());
+            // After a failed sync, the file may seem longer than it is on the disk. The next frame's sync corrects
+            // that.
+            present().handle.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, 1, present().length - 1);
         }
+    }
+
+    /** Gives each file without a first frame one that begins no lap, so that a later start can tell an unused file from a lost one. */
+    public void createMissingFiles() throws IOException {
+        for (int number = 0; number < LAPS; number++) {
+            try (FileHandle handle = files.open(file(directory, number), FileSystem.Access.WRITE)) {
+                ByteBuffer sector = ByteBuffer.allocate(RedoFrame.SECTOR);
+                handle.read(sector, 0);
+                if (RedoLap.read(sector.array(), id).lap() == RedoLap.NONE) {
+                    // Also rewrites such a frame, which a killed process may not have synced.
+                    first.beginLap(0);
+                    first.finish(id, RedoLap.NONE, 0);
+                    handle.truncate(RedoFrame.SECTOR);
+                    handle.write(first.parts(), first.count(), 0);
+                    handle.sync();
+                }
+            }
+        }
+        files.syncDirectory(directory);
     }
 
     /** One of the journal's files, 0 or 1. */
@@ -237,7 +262,8 @@ public final class RedoJournal {
     }
 
     private void put(Lap target, RedoFrame frame) throws IOException {
-        grow(target, target.position + frame.size());
+        // The spare sector tells a file that ends here from a truncated one.
+        grow(target, target.position + frame.size() + RedoFrame.SECTOR);
         frame.finish(id, lap, target.frames);
         target.handle.write(frame.parts(), frame.count(), target.position);
         target.handle.sync();
@@ -247,7 +273,7 @@ public final class RedoJournal {
 
     private void grow(Lap target, long needed) throws IOException {
         if (needed > target.length) {
-            long length = Math.max(needed, Math.min(target.length + GROWTH, lapBytes));
+            long length = Math.max(needed, Math.min(target.length + GROWTH, lapBytes + RedoFrame.SECTOR));
             for (long at = target.length; at < length; at += ZEROS.capacity()) {
                 ByteBuffer zeros = ZEROS.duplicate().limit((int) Math.min(ZEROS.capacity(), length - at));
                 target.handle.write(new ByteBuffer[] {zeros}, 1, at);

@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 /**
  * What one of the journal's files says: the frames of a lap, from the start of the file up to the first that is not of the lap.
  * A frame that is not whole was being written when the process ended, unless a later one of its lap is there, or it is whole but for
- * one flipped bit: then the file is damaged.
+ * one flipped bit: then the file is damaged, or {@linkplain #isAmbiguous may be}.
  */
 public final class RedoLap {
     /** What is wrong with a damaged one. */
@@ -41,6 +41,8 @@ public final class RedoLap {
     private final List<Entry> entries = new ArrayList<>();
     private long lap;
     private boolean damaged;
+    private boolean ambiguous;
+    private boolean truncated;
     private int reliableFrom;
     private int frames;
     private int end;
@@ -102,7 +104,11 @@ public final class RedoLap {
                 end = ++number;
             } else {
                 int later = laterFrame(at + RedoFrame.SECTOR, number);
-                if (later >= 0 || (isNext ? isWholeButForOneBit(at) : isHeadButForOneBit(at, number))) {
+                long length = isNext ? content.getInt(at + RedoFrame.LENGTH) : 0;
+                truncated = at + RedoFrame.size(0, length) > content.limit();
+                if (later < 0 && isNext && !truncated && hasWrongBitInLaterSector(at)) {
+                    ambiguous = true;
+                } else if (later >= 0 || (isNext ? isWholeButForOneBit(at) : isHeadButForOneBit(at, number))) {
                     damaged = true;
                     reliableFrom = entries.size();
                 }
@@ -173,6 +179,14 @@ public final class RedoLap {
                         RedoFrame.HEADER - RedoFrame.CHECKED_FROM + (long) length);
     }
 
+    /** A frame's first sector is written whole, but any later one may be lost. Frames of barriers have no data, and do not count. */
+    private boolean hasWrongBitInLaterSector(int at) {
+        int length = content.getInt(at + RedoFrame.LENGTH);
+        long laterBytes = RedoFrame.HEADER + (long) length - RedoFrame.SECTOR;
+        return length > content.getInt(at + RedoFrame.ENTRIES) * RedoFrame.ENTRY
+                && BitFlip.locate(frameCrc(at), content.getInt(at + Integer.BYTES), laterBytes) >= 0;
+    }
+
     /** Whether the lap's next frame would begin here if one bit were another. */
     private boolean isHeadButForOneBit(int at, int number) {
         if (at > content.limit() - RedoFrame.HEADER) {
@@ -224,6 +238,21 @@ public final class RedoLap {
     /** Whether something is lost that had been synced, as far as the file itself tells. */
     public boolean isDamaged() {
         return damaged;
+    }
+
+    /** Whether a torn write and a flipped bit both explain the last frame, which {@link #entries} leaves out. */
+    public boolean isAmbiguous() {
+        return ambiguous;
+    }
+
+    /** Whether the file is missing or has no frame; see {@link RedoJournal#REQUIRED_SINCE_FORMAT}. */
+    public boolean isBlank() {
+        return lap == NONE && !isHead(0);
+    }
+
+    /** Whether the file ends with or within the lap's frames; see {@link RedoJournal#REQUIRED_SINCE_FORMAT}. */
+    public boolean isTruncated() {
+        return truncated;
     }
 
     /**

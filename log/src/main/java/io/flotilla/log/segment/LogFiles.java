@@ -3,6 +3,7 @@ package io.flotilla.log.segment;
 import io.flotilla.log.flush.DirectorySync;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.PatchedFiles;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.Ids;
@@ -404,10 +405,14 @@ public final class LogFiles {
         files.syncDirectory(directory);
     }
 
-    /** Notes durably that the replica may have acknowledged entries, or given votes, that are not here any more. */
-    public void setForgetful() throws IOException {
-        set(LogFlag.FORGETFUL, true);
-        set(LogFlag.OUTDATED, true);
+    /** Sets a flag and replaces the content of its file, durably. */
+    public void set(LogFlag flag, ByteBuffer content) throws IOException {
+        SmallFiles.replace(files, directory.resolve(flag.file), content);
+    }
+
+    /** Reads the file of a flag that is set. Unreadable sectors come back as garbage. */
+    public byte[] read(LogFlag flag) throws IOException {
+        return SmallFiles.read(new PatchedFiles(files), directory.resolve(flag.file));
     }
 
     /** Renames the directory to end with a suffix and never be opened again, durably. */

@@ -1,6 +1,6 @@
 package io.flotilla.log.segment;
 
-/** What is remembered of a log as a whole: an empty file of that name is there or not. */
+/** What is remembered of a log as a whole: a file of that name is there or not. */
 public enum LogFlag {
     /**
      * The replica may have acknowledged entries, or given votes, that it does not know of any more: it must neither vote nor stand for
@@ -15,7 +15,7 @@ public enum LogFlag {
     OUTDATED("outdated"),
     /** Entries are acknowledged before they are synced. Set before the first is, and unset when none is left. */
     WRITE_CACHING("write-caching"),
-    /** The machine lost power, or the disk failed, while {@link #WRITE_CACHING} was set: acknowledged entries may be missing from the end. */
+    /** Acknowledged entries may be missing from the end, but term and vote are intact. The file holds the vote floor. */
     INCOMPLETE("incomplete"),
     /**
      * Others have a say in the group, or had one once, whatever this log may have lost since. Set for the cluster metadata, of which

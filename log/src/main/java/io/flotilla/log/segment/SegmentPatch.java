@@ -46,13 +46,13 @@ public final class SegmentPatch {
         return apply(batches, () -> {});
     }
 
-    /** Learns that the file is missing or truncated, before the repair hides that. */
-    public interface TruncationListener {
-        void truncated() throws IOException;
+    /** Learns that the file is missing, truncated, or corrupt beyond the committed entries, before the repair hides that. */
+    public interface LostEndListener {
+        void endLost() throws IOException;
     }
 
     /** Like {@link #apply(ByteBuf)}, for a caller that does not know where the log ended. */
-    public RepairResult apply(ByteBuf batches, TruncationListener listener) throws IOException {
+    public RepairResult apply(ByteBuf batches, LostEndListener listener) throws IOException {
         position = spot.position();
         index = spot.index();
         offset = spot.offset();
@@ -62,7 +62,7 @@ public final class SegmentPatch {
             if (spot.position() > 0) {
                 return new RepairResult.Refused(log + " is gone");
             }
-            listener.truncated();
+            listener.endLost();
         }
         BatchCursor cursor = new BatchCursor().wrap(batches);
         boolean resumed = false;
@@ -75,14 +75,15 @@ public final class SegmentPatch {
                     return new RepairResult.Refused("a peer's copy of index " + index + " " + objection);
                 }
                 pass(cursor.batch());
-                resumed = goesOn(file);
+                resumed = goesOn(file, spot.end());
                 step = cursor.next();
             }
             if (position == spot.position()) {
                 return new RepairResult.Refused("a peer sent no whole batch");
             }
-            if (position > file.size()) {
-                listener.truncated();
+            long size = file.size();
+            if (position > size || index > spot.lastIndex() && position < size && !goesOn(file, size)) {
+                listener.endLost();
             }
             String failure = write(file, batches);
             if (failure != null) {
@@ -130,8 +131,8 @@ public final class SegmentPatch {
     }
 
     /** Whether the file goes on with a good batch from here. */
-    private boolean goesOn(FileHandle file) throws IOException {
-        long room = Math.min(file.size(), spot.end()) - position;
+    private boolean goesOn(FileHandle file, long end) throws IOException {
+        long room = Math.min(file.size(), end) - position;
         if (room < RecordBatch.HEADER_BYTES) {
             return false;
         }

@@ -241,7 +241,7 @@ class VerifierTest {
         verify(LogFixture.ROOT);
         assertThat(problems).isEmpty();
         Path older = RedoJournal.file(LogFixture.ROOT, 0);
-        truncate(older, 512);
+        truncate(older, 2 * 512);
         verify(LogFixture.ROOT);
         assertThat(damages()).singleElement().satisfies(problem -> assertThat(problem.file())
                 .isEqualTo(older));

@@ -19,7 +19,8 @@ import java.util.List;
  *     configuration; then it is a newcomer like any other. The first {@link Ready} persists that it is forgetful, as
  *     {@link HardState#FORGOTTEN}, and nothing is taken in before; later recoveries find it there.
  * @param incomplete true if entries that this replica acknowledged may be missing from the end of its log, though it remembers term
- *     and vote: its machine lost power before what it had acknowledged from memory was on disk. See {@link Completion}
+ *     and vote. See {@link Completion}
+ * @param lostTail how far the missing entries of an incomplete replica can reach
  */
 public record DurableState(
         HardState hardState,
@@ -30,7 +31,8 @@ public record DurableState(
         long commitIndex,
         List<ConfigurationAt> configurations,
         boolean forgetful,
-        boolean incomplete) {
+        boolean incomplete,
+        LostTail lostTail) {
     /** Checks that the positions are in order. */
     public DurableState {
         termStarts = List.copyOf(termStarts);
@@ -39,6 +41,30 @@ public record DurableState(
             throw new IllegalArgumentException("base " + baseIndex + ", commit " + commitIndex + " and last index "
                     + lastIndex + " are out of order");
         }
+    }
+
+    /** The state of a replica that cannot bound what it may have lost. */
+    public DurableState(
+            HardState hardState,
+            long baseIndex,
+            int baseTerm,
+            List<TermStart> termStarts,
+            long lastIndex,
+            long commitIndex,
+            List<ConfigurationAt> configurations,
+            boolean forgetful,
+            boolean incomplete) {
+        this(
+                hardState,
+                baseIndex,
+                baseTerm,
+                termStarts,
+                lastIndex,
+                commitIndex,
+                configurations,
+                forgetful,
+                incomplete,
+                LostTail.UNBOUNDED);
     }
 
     /** The state of a replica that is created now, in a group with these members. */

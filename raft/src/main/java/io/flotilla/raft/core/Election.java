@@ -152,7 +152,7 @@ final class Election {
 
     /** Counts the candidate's vote for itself. */
     VoteResult recordOwn() {
-        return record(replica.id(), true, replica.isIncomplete());
+        return record(replica.id(), true, replica.mayHaveLostMoreThan(replica.log.lastTerm(), replica.log.lastIndex()));
     }
 
     /** Counts an answer to the latest poll; see {@link Poll#record}. */
@@ -186,8 +186,7 @@ final class Election {
             timeoutTicks = Math.min(timeoutTicks, elapsedTicks + 1 + random.nextInt(MOST_TICKS_TO_STEP_IN));
         }
         replica.send(
-                candidate,
-                new VoteResponse(grant ? request.term() : replica.term(), true, grant, replica.isIncomplete()));
+                candidate, new VoteResponse(grant ? request.term() : replica.term(), true, grant, mayLack(request)));
     }
 
     /** Votes, or not. This replica's term is already at least the candidate's. */
@@ -201,7 +200,7 @@ final class Election {
             replica.voteFor(candidate);
             restartTimer();
         }
-        replica.send(candidate, new VoteResponse(replica.term(), false, grant, replica.isIncomplete()));
+        replica.send(candidate, new VoteResponse(replica.term(), false, grant, mayLack(request)));
     }
 
     /** Refuses whatever was asked: there is a leader, and it lives (thesis 4.2.3). */
@@ -224,5 +223,9 @@ final class Election {
     private boolean isUpToDate(VoteRequest request) {
         return replica.rules.isUpToDate(
                 request.lastTerm(), request.lastIndex(), replica.log.lastTerm(), replica.log.lastIndex());
+    }
+
+    private boolean mayLack(VoteRequest request) {
+        return replica.mayHaveLostMoreThan(request.lastTerm(), request.lastIndex());
     }
 }

@@ -16,6 +16,7 @@ final class Replica {
     /** The incarnation in which this replica is readmitted if it has lost its memory. */
     private final long newIncarnation;
 
+    private final LostTail lostTail;
     private final IntPredicate isUp = this::isUp;
     private HardState hardState;
     private Role role = Role.FOLLOWER;
@@ -32,6 +33,7 @@ final class Replica {
         this.log = new RaftLog(found, rules);
         boolean isFoundOut = found.forgetful() && !found.hardState().isForgetful();
         this.incomplete = found.incomplete();
+        this.lostTail = found.lostTail();
         int term = found.hardState().term();
         this.outbox = new Outbox(isFoundOut ? new HardState(term, RaftCore.NO_NODE) : found.hardState(), rules);
         this.hardState = isFoundOut ? new HardState(term, HardState.FORGOTTEN) : found.hardState();
@@ -115,6 +117,11 @@ final class Replica {
     /** True if entries that this replica acknowledged may be missing from the end of its log; see {@link Completion}. */
     boolean isIncomplete() {
         return incomplete;
+    }
+
+    /** True if a candidate whose log ends there may lack entries that this replica acknowledged and lost. */
+    boolean mayHaveLostMoreThan(int lastTerm, long lastIndex) {
+        return incomplete && !rules.isUpToDate(lastTerm, lastIndex, lostTail.lastTerm(), lostTail.lastIndex());
     }
 
     /** Nothing is missing any more that counts. */

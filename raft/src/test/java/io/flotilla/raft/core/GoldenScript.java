@@ -28,6 +28,7 @@ import java.util.random.RandomGenerator;
  * move 1 1 2 4                 the next step from where node 1 is to these voters
  * wipe 3                       crashes, and loses its disk
  * lose-power 3 2               crashes, and loses its last two entries, which it had acknowledged
+ * lose-tail 3 2                the same, but it knows where its log ended
  * read 1 7                     node 1 reads, under the name 7
  * pass 10 | pass 1 10          time by all clocks, or one
  * propose 1 3                  node 1 proposes a batch of three records
@@ -135,7 +136,8 @@ final class GoldenScript {
             case "wipe" -> node.wipe();
             case "first-disk" -> node.bringBack(0);
             case "new-disk" -> renewDisk(node, cluster.node(number(words, 2)));
-            case "lose-power" -> node.losePower(number(words, 2));
+            case "lose-power" -> node.losePower(number(words, 2), false);
+            case "lose-tail" -> node.losePower(number(words, 2), true);
             case "read" -> node.read(number(words, 2));
             case "propose" -> node.propose(number(words, 2));
             case "sync" -> {

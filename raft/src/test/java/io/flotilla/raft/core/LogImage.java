@@ -91,7 +91,8 @@ record LogImage(long baseIndex, int baseTerm, Configuration baseConfiguration, L
                                 .toList());
     }
 
-    DurableState recover(HardState hardState, long snapshotIndex, boolean forgetful, boolean incomplete) {
+    DurableState recover(
+            HardState hardState, long snapshotIndex, boolean forgetful, boolean incomplete, LostTail lostTail) {
         List<TermStart> starts = new ArrayList<>();
         List<ConfigurationAt> configurations = new ArrayList<>();
         configurations.add(new ConfigurationAt(baseIndex, baseConfiguration));
@@ -114,6 +115,7 @@ record LogImage(long baseIndex, int baseTerm, Configuration baseConfiguration, L
                 snapshotIndex,
                 configurations,
                 forgetful,
-                incomplete);
+                incomplete,
+                lostTail);
     }
 }

@@ -382,7 +382,8 @@ final class RandomRun {
     /** So does who acknowledges from memory, and then has fewer entries than it said. */
     private void losePower(SimNode node) {
         if (node.isRunning() && isDispensable(node)) {
-            node.losePower(random.nextInt(6));
+            int entries = random.nextInt(6);
+            node.losePower(entries, entries % 2 == 1);
         }
     }
 

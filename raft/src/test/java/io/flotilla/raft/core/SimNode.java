@@ -57,6 +57,7 @@ final class SimNode {
     private boolean outdated;
 
     private boolean incomplete;
+    private LostTail lostTail = LostTail.UNBOUNDED;
 
     SimNode(int id, Configuration configuration, SimCluster cluster, RandomGenerator random) {
         this.id = id;
@@ -110,7 +111,7 @@ final class SimNode {
     /** Links end with the process: nothing from before arrives after the news that it is back. */
     void start() {
         cluster.flights().removeIf(flight -> flight.from() == id);
-        DurableState found = durable.recover(durableHardState, snapshotIndex, forgetful, incomplete);
+        DurableState found = durable.recover(durableHardState, snapshotIndex, forgetful, incomplete, lostTail);
         core = new RaftCore(cluster.options(id), found, random, cluster.rules());
         written = durable;
         mark = new LogMark(written.lastIndex(), 0);
@@ -167,8 +168,13 @@ final class SimNode {
      * Stops at once, and loses up to so many of its last entries, which it had acknowledged from memory. A configuration is on the disk
      * before it counts, and all before it.
      */
-    void losePower(int entries) {
+    void losePower(int entries, boolean knowsEnd) {
         crash(null);
+        lostTail = LostTail.UNBOUNDED;
+        if (knowsEnd && !incomplete && !durable.entries().isEmpty()) {
+            EntryRef last = durable.entries().get(durable.entries().size() - 1);
+            lostTail = new LostTail(last.term(), last.firstIndex());
+        }
         lost.add(durable);
         int uncovered = 0;
         for (EntryRef entry : durable.entries()) {
