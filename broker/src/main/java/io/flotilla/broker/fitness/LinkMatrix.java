@@ -29,8 +29,11 @@ record LinkMatrix(SortedMap<Integer, BrokerStatus> statuses) {
         return interruptions(one, other) >= LOSSY_INTERRUPTIONS;
     }
 
+    /** Leaves out lossy links, which break and heal too often to act on each time. */
     int brokenLinks(int broker) {
-        return (int) peersOf(broker).filter(peer -> isBroken(broker, peer)).count();
+        return (int) peersOf(broker)
+                .filter(peer -> isBroken(broker, peer) && !isLossy(broker, peer))
+                .count();
     }
 
     /** The problems of the links for which this broker takes the blame. */
