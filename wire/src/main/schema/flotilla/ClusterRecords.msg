@@ -75,6 +75,12 @@ data ClusterAssignmentRecord versions 0 flexible 0+
   removing      []int32    # those of them that are to go
   leaving       []int32    # others, of an assignment given up, that may still be members of the Raft group
 
+# A partition had a forced recovery. Since format version 6.
+data ClusterRecoveryRecord versions 0 flexible 0+
+  topicId       uuid
+  partition     int32
+  term          int32      # of a leader after the recovery
+
 # A broker that is gone for good.
 data ClusterBrokerRemovalRecord versions 0 flexible 0+
   brokerId      int32

@@ -46,6 +46,7 @@ data ClusterTopicStateRecord versions 0 flexible 0+
       foundingReplicas []int32
       foundingOffset int64
       faithful  []int32
+      recoveryTerm int32 tag 0
 
 # A topic that the record at the entry's offset deleted.
 data ClusterDeletedTopicRecord versions 0 flexible 0+

@@ -38,6 +38,7 @@ request
   backupId           uuid          # zero if it saved only tiered topics
   topicId            uuid          # of its _schemas; zero if that is not listed
   dryRun             bool
+  beforeRecovery     bool  tag 0   # as in RestoreTopic
 
 response
   errorCode          int16

@@ -8,6 +8,7 @@ request
   replicationFactor  int16 = -1    # -1: as saved
   dryRun             bool
   withShareGroups    bool  tag 0
+  beforeRecovery     bool  tag 1   # prefer the copies that forced recoveries have superseded
 response
   errorCode          int16
   errorMessage       string? = null

@@ -272,9 +272,8 @@ public final class Broker {
                     + " has failed, and it holds the cluster metadata. Repair"
                     + " or replace the disk, and restart this broker; or take the directory out of log.dirs");
         } else if (!readiness.isCurrent() && metadata != null && metadata.isFailed()) {
-            giveUp("Its replica of the cluster metadata has stopped; the message above says why. If an"
-                    + " unsafe recovery discarded entries that this broker had, move __cluster_metadata-0 out"
-                    + " of its log directory and start it again. The data of this broker is unharmed");
+            giveUp("Its topics are unharmed, but its replica of the cluster metadata has stopped: "
+                    + metadata.failure());
         } else if (!readiness.isCurrent() && parts.metadata().isBroken()) {
             giveUp(
                     "It cannot read the cluster metadata; the message above says why. If other brokers run a newer version,"

@@ -151,6 +151,12 @@ final class Simulation {
         }
         Simulation simulation = new Simulation(options, variant);
         SimulationFailure failure = attempt(simulation.world, simulation::play, List.of(simulation.cluster));
+        if (failure == null && RecoverySimulation.isPartOf(options)) {
+            SimResult recovery = RecoverySimulation.run(options, variant);
+            if (!recovery.passed()) {
+                return recovery;
+            }
+        }
         return new SimResult(
                 options,
                 failure,

@@ -179,7 +179,7 @@ class BackupTest {
     }
 
     @Test
-    void aBackupOfRecordsThatTheLogHasLostWaitsForTheOperator() throws IOException {
+    void aBackupOfRecordsThatTheLogHasLostStaysBesideTheNewOne() throws IOException {
         BackupCluster backup = filled(Variant.RIGHT);
         Generation real = backup.saved();
         int leader = backup.tier.leader();
@@ -191,10 +191,12 @@ class BackupTest {
         backup.cluster.run(3_000);
         backup.put("later", "x");
         backup.cluster.run(5_000);
-        assertThat(backup.saved()).isEqualTo(other);
-
-        backup.store.objects().keySet().removeIf(key -> key.startsWith(Generations.folder(backup.origin)));
-        backup.cluster.settle();
         assertThat(backup.saved().endOffset()).isEqualTo(41);
+        RestorePoint old = backup.store.inspect(store -> new RestorePoints(store).findBeforeRecovery(backup.origin));
+        assertThat(old.objects()).isEqualTo(other.objects());
+
+        backup.store.objects().keySet().removeIf(key -> key.startsWith(Generations.supersededFolder(backup.origin)));
+        backup.cluster.settle();
+        assertThat(backup.objectKeys()).doesNotContain(other.objects().get(0).copyKey());
     }
 }

@@ -226,7 +226,7 @@ class TieredStorageTest {
     }
 
     @Test
-    void nothingIsSweptAfterAnUnsafeRecovery() {
+    void sweepsSpareOnlyTheObjectsFromBeforeAForcedRecovery() {
         TierCluster tier = new TierCluster(5, Variant.RIGHT);
         tier.writeHistory();
         RemoteObject known = tier.log().manifest().objects().get(0);
@@ -239,6 +239,10 @@ class TieredStorageTest {
         recover(tier, 1);
 
         assertThat(tier.replica(1).isLeading()).isTrue();
+        String orphan = known.origin().prefix()
+                + new ObjectName(1_000, 1_100, tier.replica(1).term(), 1);
+        tier.store.objects().put(orphan, new byte[1]);
+        tier.await(() -> !tier.store.objects().containsKey(orphan));
         assertThat(tier.store.objects()).containsKey(lost);
     }
 

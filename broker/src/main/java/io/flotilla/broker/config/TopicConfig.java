@@ -21,6 +21,7 @@ import java.util.Map;
  * @param linearizableReads follower.read is linearizable
  * @param minDirtyRatio min.cleanable.dirty.ratio, 0 to 1
  * @param producerIdExpirationMs the broker's producer.id.expiration.ms; no topic has one of its own
+ * @param cleanupPaused the broker's log.cleanup.paused
  */
 public record TopicConfig(
         boolean delete,
@@ -49,7 +50,8 @@ public record TopicConfig(
         long minCompactionLagMs,
         long maxCompactionLagMs,
         long deleteRetentionMs,
-        long producerIdExpirationMs) {
+        long producerIdExpirationMs,
+        boolean cleanupPaused) {
 
     /**
      * Reads the configuration of a topic.
@@ -85,7 +87,8 @@ public record TopicConfig(
                 TopicProperties.MIN_COMPACTION_LAG_MS.value(topic, layers),
                 TopicProperties.MAX_COMPACTION_LAG_MS.value(topic, layers),
                 TopicProperties.DELETE_RETENTION_MS.value(topic, layers),
-                layers.value(LogProperties.PRODUCER_ID_EXPIRATION_MS));
+                layers.value(LogProperties.PRODUCER_ID_EXPIRATION_MS),
+                layers.value(LogProperties.CLEANUP_PAUSED));
     }
 
     private static int compressionLevel(Map<String, String> topic, ConfigLayers layers) {

@@ -1,15 +1,19 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.StateMachine;
+import io.flotilla.broker.coordinator.Timers;
+import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Permissions;
@@ -26,6 +30,7 @@ import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsResponse;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.AssignmentReachedResponse;
+import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
@@ -70,6 +75,8 @@ public final class ClusterController implements StateMachine {
     /** Always the loader's; a snapshot replaces it while the machine loads. */
     private MetadataState state = loader.state();
 
+    private Runnable onLoaded = () -> {};
+
     /**
      * @param term in which this broker leads the metadata
      * @param config of the broker this machine lives on: defaults and limits
@@ -108,6 +115,22 @@ public final class ClusterController implements StateMachine {
             throw new IllegalStateException("This replica of the cluster metadata lacks both the old log and a complete"
                     + " snapshot. Recover __cluster_metadata-0 from another broker");
         }
+    }
+
+    @Override
+    public void loaded() {
+        onLoaded.run();
+    }
+
+    /** Has this controller begin by setting {@code log.cleanup.paused}. Call before it has loaded. */
+    public void pauseCleanupWhenLoaded(Timers timers) {
+        onLoaded = () -> timers.execute(this::pauseCleanup);
+    }
+
+    private Outcome<Void> pauseCleanup() {
+        var pause = new ClusterConfigRecord(ConfigResource.BROKER, "", LogProperties.CLEANUP_PAUSED.name(), "true");
+        boolean isKnown = state.features.formatVersion() >= LogProperties.CLEANUP_PAUSED_FORMAT;
+        return new Outcome<>(isKnown ? List.of(RecordType.encode(pause)) : List.of(), null);
     }
 
     /** Appends a snapshot if {@link MetadataLoader#isSnapshotDue one is due}. */

@@ -16,6 +16,7 @@ import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.AssignmentReachedResponse;
 import io.flotilla.wire.message.ClusterAssignmentRecord;
+import io.flotilla.wire.message.ClusterRecoveryRecord;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsResponse;
 import java.util.ArrayList;
@@ -231,6 +232,14 @@ final class Reassignments {
             return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "There is no such partition any more");
         }
         Assignment now = topic.assignments().get(partition);
+        if (request.recoveryTerm() != 0) {
+            if (request.recoveryTerm() > now.recoveryTerm()
+                    && state.features.formatVersion() >= Assignment.RECOVERY_FORMAT) {
+                records.add(
+                        RecordType.encode(new ClusterRecoveryRecord(topic.id(), partition, request.recoveryTerm())));
+            }
+            return new Outcome<>(records, AssignmentReachedResponse.builder().build());
+        }
         if (now.offset() != request.assignmentOffset()) {
             return refused(ErrorCode.INVALID_REQUEST, "The partition has got another assignment meanwhile");
         }

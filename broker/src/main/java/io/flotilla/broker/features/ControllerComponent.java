@@ -29,6 +29,7 @@ import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataSnapshotter;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogLevels;
@@ -38,7 +39,9 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.LogId;
+import io.flotilla.raft.core.RecoveryTerms;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -62,18 +65,32 @@ public final class ControllerComponent implements Component {
         this.parts = parts;
         this.host = new MachineHost<>(
                 "the cluster metadata",
-                (term, timers, maxBatchBytes) -> new ClusterController(
-                        term,
-                        parts.config(),
-                        parts.internalTopics(),
-                        parts.fitness(),
-                        parts.environment().random().newGenerator(),
-                        parts.directories()::logs,
-                        parts.directories().ignoreCase()),
+                (term, timers, maxBatchBytes) -> newController(term, timers),
                 parts.environment().clock());
         this.featureUpgrades = PeriodicTask.everyAsync(parts.metadataLoop(), UPGRADE_CHECK_MS, this::upgradeFeatures);
         this.snapshotter = new MetadataSnapshotter(
                 parts.metadataLoop(), parts.environment().clock(), host, parts::metadataReplica);
+    }
+
+    private ClusterController newController(int term, Timers timers) {
+        ClusterController controller = new ClusterController(
+                term,
+                parts.config(),
+                parts.internalTopics(),
+                parts.fitness(),
+                parts.environment().random().newGenerator(),
+                parts.directories()::logs,
+                parts.directories().ignoreCase());
+        if (isFirstAfterRecovery(parts.metadataReplica().log(), term)) {
+            controller.pauseCleanupWhenLoaded(timers);
+        }
+        return controller;
+    }
+
+    /** Whether the last record predates a forced recovery, which may have lost later changes of settings. */
+    private static boolean isFirstAfterRecovery(PartitionLog log, int term) {
+        long last = log.logEndOffset() - 1;
+        return last >= log.logStartOffset() && RecoveryTerms.isRecoveryBetween(log.termAt(log.indexOf(last)), term);
     }
 
     /** Runs commands on the controller, for components that change metadata. */

@@ -17,10 +17,14 @@ import io.flotilla.broker.metrics.Metrics;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Background work on stored logs: retention, compaction and scrubbing. */
 @NullMarked
 public final class MaintenanceComponent implements Component {
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceComponent.class);
+
     /** Applies unless the operator has set the scrub's rate. */
     private static final long MAX_SCRUB_PASS_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
@@ -35,8 +39,8 @@ public final class MaintenanceComponent implements Component {
         EventLoop loop = parts.metadataLoop();
         Replicas replicas = parts.replicas();
         Metrics metrics = parts.metrics();
-        this.retention =
-                PeriodicTask.every(loop, config.get(LogProperties.LOG_RETENTION_CHECK_MS), replicas::enforceRetention);
+        this.retention = PeriodicTask.every(
+                loop, config.get(LogProperties.LOG_RETENTION_CHECK_MS), () -> enforceRetention(parts));
         this.scrubber = new Scrubber(
                 loop,
                 environment.scheduler(),
@@ -63,6 +67,14 @@ public final class MaintenanceComponent implements Component {
                         config.get(CleanerProperties.DEDUPE_BUFFER_BYTES),
                         parts.memory().pool(Pool.CLEANER)),
                 metrics);
+    }
+
+    private static void enforceRetention(BrokerParts parts) {
+        if (parts.layers(parts.metadata().image()).value(LogProperties.CLEANUP_PAUSED)) {
+            LOG.warn("Retention and compaction are paused, so the disks fill. Check the topics' settings, and then run:"
+                    + " flotilla cluster config unset log.cleanup.paused");
+        }
+        parts.replicas().enforceRetention();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.membership.MoveSlots;
+import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
@@ -166,5 +167,18 @@ public final class ClusterAssignments implements Assignments {
                         default -> throw new IllegalStateException(response.errorMessage());
                     }
                 });
+    }
+
+    @Override
+    public CompletableFuture<?> recovered(PartitionId partition, int term) {
+        if (metadata.image().features().formatVersion() < Assignment.RECOVERY_FORMAT) {
+            return CompletableFuture.completedFuture(null);
+        }
+        AssignmentReachedRequest request = AssignmentReachedRequest.builder()
+                .topicId(partition.topicId())
+                .partition(partition.partition())
+                .recoveryTerm(term)
+                .build();
+        return controller.ask(ApiKey.ASSIGNMENT_REACHED, request);
     }
 }

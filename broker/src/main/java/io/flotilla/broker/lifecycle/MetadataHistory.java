@@ -3,7 +3,7 @@ package io.flotilla.broker.lifecycle;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.RecoveryTerms;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -12,9 +12,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class MetadataHistory {
-    /** A recovery skips {@link RaftCore#FORCED_TERMS} terms, of which the lost history may have used some. */
-    private static final int MIN_SKIPPED_TERMS = RaftCore.FORCED_TERMS / 2;
-
     private final Replica replica;
 
     /** The newest entry that this broker may have acted on, and the offset after it. */
@@ -37,7 +34,7 @@ final class MetadataHistory {
     long advance(MetadataImage image) {
         PartitionLog log = replica.log();
         boolean replaced = replica.group().core().termAt(index) != term;
-        boolean recovered = index > 0 && log.termAt(log.committedIndex()) - term >= MIN_SKIPPED_TERMS;
+        boolean recovered = index > 0 && RecoveryTerms.isRecoveryBetween(term, log.termAt(log.committedIndex()));
         long doubtfulUntil = replaced && recovered ? endOffset : -1;
         boolean isInLog = image.offset() >= log.logStartOffset() && image.offset() < replica.highWatermark();
         if (isInLog) {

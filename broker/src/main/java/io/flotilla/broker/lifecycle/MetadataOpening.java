@@ -4,8 +4,10 @@ import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.log.dir.LogDirectory;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,9 @@ final class MetadataOpening {
 
     private int foundTerm;
     private MetadataHistory history;
+
+    /** Why the log must be set aside once it is closed, or null. */
+    private volatile String superseded;
 
     MetadataOpening(int nodeId, LogDirectories directories, Obstacles obstacles) {
         this.nodeId = nodeId;
@@ -118,5 +123,21 @@ final class MetadataOpening {
     /** The replica is open after {@link #beginAnew}. */
     void begun(Replica replica) {
         begunAnew.complete(replica);
+    }
+
+    /** Stops a replica that cannot follow its leader. A broker cannot take back an image, so only its next start can replace the log. */
+    void supersede(Replica open, String why) {
+        superseded = why;
+        open.stop(new IllegalStateException("a forced recovery gave up metadata that this broker has applied."
+                + " Restart this broker: it sets its metadata log aside and copies the leader's"));
+    }
+
+    /** The replica has closed because the broker stops. Any thread. */
+    CompletableFuture<Void> closed(Executor blocking) {
+        LogDirectory directory = superseded == null ? null : directories.holding(LogDirectories.METADATA);
+        return directory == null
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(
+                        () -> FoundLogs.setAside(directory, LogDirectories.METADATA, superseded), blocking);
     }
 }

@@ -104,6 +104,7 @@ final class ReplicaOpenings {
             replica.log().reconfigure(opener.logConfig(now.config(), replica.id()));
         }
         replica.mirror().assign(now.mirror());
+        replica.group().learnRecovery(now.assignment(replica.id()).recoveryTerm());
         replica.want(Goal.of(now.assignment(replica.id())));
     }
 
@@ -149,6 +150,10 @@ final class ReplicaOpenings {
         if (known != null) {
             // Before any producer can find it.
             replica.mirror().assign(known.mirror());
+            if (known.topic().hasPartition(id.partition())) {
+                replica.loop().execute(() -> replica.group()
+                        .learnRecovery(known.assignment(id).recoveryTerm()));
+            }
         }
         slots.open().put(id, replica);
         obstacles.remove(id);
@@ -206,6 +211,10 @@ final class ReplicaOpenings {
 
     /** Sets a log aside that is of no use as it is; the replica copies all of it from the others. */
     private void beginAnew(PartitionId id, Replica replica, String why) {
+        if (id.equals(PartitionId.METADATA)) {
+            metadataOpening.supersede(replica, why);
+            return;
+        }
         Slot slot = slots.get(id);
         Wanted now = wanted.of(id);
         if (slot == null || now == null || slots.open().get(id) != replica) {

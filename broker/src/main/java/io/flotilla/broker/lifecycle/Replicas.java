@@ -242,6 +242,6 @@ public final class Replicas {
     public CompletableFuture<Void> close() {
         applier.cancel();
         directories.opened().forEach(LogDirectory::prepareToClose);
-        return slots.closeAll();
+        return slots.closeAll().thenCompose(nothing -> metadataOpening.closed(scheduler.blocking()));
     }
 }

@@ -23,4 +23,10 @@ public interface Assignments {
      * @param assignmentOffset of the metadata record that made the assignment
      */
     CompletableFuture<Void> reached(PartitionId partition, long assignmentOffset, NodeSet voters);
+
+    /**
+     * Reports that a group has a leader in this term after a forced recovery. Completes, on any thread, when the attempt is over. To be
+     * repeated until the assignment shows the recovery.
+     */
+    CompletableFuture<?> recovered(PartitionId partition, int term);
 }

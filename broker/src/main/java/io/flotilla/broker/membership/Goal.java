@@ -18,19 +18,26 @@ import java.util.function.IntPredicate;
  * @param observers others that only follow the log; for the metadata group, every broker that does not vote
  * @param id tells this goal from others of the same group
  * @param reported whether somebody waits to hear that it is reached
+ * @param recoveryTerm see {@link Assignment#recoveryTerm}
  */
-public record Goal(NodeSet voters, int preferred, NodeSet observers, long id, boolean reported) {
+public record Goal(NodeSet voters, int preferred, NodeSet observers, long id, boolean reported, int recoveryTerm) {
     /** What a partition's assignment asks for. */
     public static Goal of(Assignment assignment) {
         List<Integer> target = assignment.target();
-        return new Goal(nodes(target), target.get(0), NodeSet.EMPTY, assignment.offset(), assignment.isPending());
+        return new Goal(
+                nodes(target),
+                target.get(0),
+                NodeSet.EMPTY,
+                assignment.offset(),
+                assignment.isPending(),
+                assignment.recoveryTerm());
     }
 
     /** What metadata asks for its own group: all brokers that do not vote follow. */
     public static Goal ofMetadata(MetadataImage image) {
         NodeSet voters = nodes(image.metadataVoters());
         return new Goal(
-                voters, RaftCore.NO_NODE, nodes(image.brokers().keySet()).minus(voters), 0, false);
+                voters, RaftCore.NO_NODE, nodes(image.brokers().keySet()).minus(voters), 0, false, 0);
     }
 
     static NodeSet nodes(Collection<Integer> ids) {

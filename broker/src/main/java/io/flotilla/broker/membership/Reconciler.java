@@ -8,6 +8,7 @@ import io.flotilla.raft.core.ChangeResult;
 import io.flotilla.raft.core.MembersNews;
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.ReadIndexCallback;
 import io.flotilla.raft.quorum.Configuration;
@@ -47,6 +48,7 @@ public final class Reconciler {
     private boolean asking;
     private boolean scheduled;
     private boolean hasSlot;
+    private boolean reportingRecovery;
     /** Looks that are left to new replicas to be opened. */
     private int patience;
 
@@ -93,6 +95,7 @@ public final class Reconciler {
 
     /** Does what can be done now. */
     private void look() {
+        reportRecovery();
         if (!leading || goal == null) {
             membership = Membership.UNKNOWN;
             giveSlotBack();
@@ -303,6 +306,26 @@ public final class Reconciler {
                 asking = false;
             }
         });
+    }
+
+    /** Has the metadata record a forced recovery, so that old replicas learn of it while this one is down. */
+    private void reportRecovery() {
+        if (!leading
+                || goal == null
+                || reportingRecovery
+                || partition.equals(PartitionId.METADATA)
+                || !RecoveryTerms.isRecoveryBetween(
+                        goal.recoveryTerm(), group.core().term())) {
+            return;
+        }
+        reportingRecovery = true;
+        Runnable retry = () -> {
+            reportingRecovery = false;
+            reportRecovery();
+        };
+        assignments
+                .recovered(partition, group.core().term())
+                .whenCompleteAsync((answer, failure) -> loop.schedule(retry, LOOK_MS), loop);
     }
 
     private void lookAgainLater() {

@@ -16,6 +16,7 @@ import java.util.List;
  *     well that the group consisted of these replicas then, and went on with what they had.
  * @param reached the last one that was reached: this one, if it is not pending
  * @param founding how the partition began
+ * @param recoveryTerm the term of a leader after the partition's last forced recovery; 0 if none is recorded
  */
 public record Assignment(
         List<Integer> replicas,
@@ -24,7 +25,10 @@ public record Assignment(
         List<Integer> leaving,
         long offset,
         Reached reached,
-        Founding founding) {
+        Founding founding,
+        int recoveryTerm) {
+    /** The first format version that records forced recoveries. */
+    public static final int RECOVERY_FORMAT = 6;
 
     /**
      * An assignment that was not pending: the partition's group consisted of its replicas.
@@ -52,7 +56,14 @@ public record Assignment(
     public static Assignment original(List<Integer> replicas, long offset) {
         List<Integer> all = List.copyOf(replicas);
         return new Assignment(
-                all, List.of(), List.of(), List.of(), offset, Reached.now(all, offset), new Founding(all, offset, all));
+                all,
+                List.of(),
+                List.of(),
+                List.of(),
+                offset,
+                Reached.now(all, offset),
+                new Founding(all, offset, all),
+                0);
     }
 
     /** Another one that takes the place of this. */
@@ -74,7 +85,13 @@ public record Assignment(
                 List.copyOf(nextLeaving),
                 nextOffset,
                 isNextPending ? last : Reached.now(List.copyOf(nextReplicas), nextOffset),
-                new Founding(founding.replicas(), founding.offset(), faithful));
+                new Founding(founding.replicas(), founding.offset(), faithful),
+                recoveryTerm);
+    }
+
+    /** The same assignment after a forced recovery. */
+    public Assignment recoveredIn(int term) {
+        return new Assignment(replicas, adding, removing, leaving, offset, reached, founding, term);
     }
 
     /** The replicas there are to be, the preferred leader first. */

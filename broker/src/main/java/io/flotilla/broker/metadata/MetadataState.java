@@ -26,6 +26,7 @@ import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterRecoveryRecord;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
@@ -145,6 +146,8 @@ public final class MetadataState {
             remove(removal, record.offset());
         } else if (message instanceof ClusterAssignmentRecord assignment) {
             assign(assignment, record.offset());
+        } else if (message instanceof ClusterRecoveryRecord recovery) {
+            recover(recovery);
         } else if (message instanceof ClusterVotersRecord voters) {
             metadataVoters = List.copyOf(voters.voters());
         } else if (message instanceof ClusterConfigRecord config) {
@@ -287,6 +290,12 @@ public final class MetadataState {
                         .get(partition)
                         .next(record.replicas(), record.adding(), record.removing(), record.leaving(), at)));
         replicaCounts.add(List.of(record.replicas()));
+    }
+
+    private void recover(ClusterRecoveryRecord record) {
+        TopicInfo topic = existing(record.topicId());
+        put(topic.with(
+                record.partition(), topic.assignments().get(record.partition()).recoveredIn(record.term())));
     }
 
     private void remove(ClusterTopicRemovalRecord record, long at) {

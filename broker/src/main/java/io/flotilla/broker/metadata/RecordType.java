@@ -19,6 +19,7 @@ import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterQuotaRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterRecoveryRecord;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
@@ -72,6 +73,7 @@ public enum RecordType {
             ClusterBrokerRemovalRecord.HIGHEST_VERSION,
             ClusterBrokerRemovalRecord::read),
     FEATURES(11, ClusterFeaturesRecord.class, ClusterFeaturesRecord.HIGHEST_VERSION, ClusterFeaturesRecord::read),
+    RECOVERY(15, ClusterRecoveryRecord.class, ClusterRecoveryRecord.HIGHEST_VERSION, ClusterRecoveryRecord::read),
     ACL(30, ClusterAclRecord.class, ClusterAclRecord.HIGHEST_VERSION, ClusterAclRecord::read),
     SNAPSHOT_PART(
             20,

@@ -78,6 +78,7 @@ final class StateRecords {
                 .foundingReplicas(assignment.founding().replicas())
                 .foundingOffset(assignment.founding().offset())
                 .faithful(assignment.founding().faithful())
+                .recoveryTerm(assignment.recoveryTerm())
                 .build();
     }
 
@@ -97,6 +98,7 @@ final class StateRecords {
                 new Assignment.Founding(
                         List.copyOf(history.foundingReplicas()),
                         history.foundingOffset(),
-                        List.copyOf(history.faithful())));
+                        List.copyOf(history.faithful())),
+                history.recoveryTerm());
     }
 }

@@ -154,6 +154,11 @@ final class GroupEvents implements GroupListener {
     }
 
     @Override
+    public boolean keepsLogWhenSuperseded(boolean committed) {
+        return rereplication.checkSuperseded(committed);
+    }
+
+    @Override
     public boolean takesEntries(AppendRequest request) {
         return rereplication.checkEntries(request);
     }

@@ -122,6 +122,9 @@ final class RecordDeletion {
     }
 
     private long retainedStart() {
+        if (replica.isCleanupPaused()) {
+            return 0;
+        }
         // Without its objects, the log starts where every replica still has it.
         long start = replica.config().tiering().discards() ? log.manifest().localStartOffset() : 0;
         return Math.max(start, replica.tableHold().limitRetention(expiredBelow()));

@@ -1,18 +1,13 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.message.EntryRef;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Notices when a follower's log continues across an unsafe recovery that happened after the log began. Used on the replica's loop. */
 @NullMarked
-public final class RecoveryWatch {
-    /** An unsafe recovery continues in a term made of the time of day, which elections alone never reach. */
-    public static final int MIN_RECOVERED_TERM = 100_000_000;
-
-    /** An unsafe recovery skips at least this many terms. */
-    private static final int MIN_SKIPPED_TERMS = 1_000;
-
+final class RecoveryWatch {
     /** The term in which the log got its first entries or its snapshot; 0 if that was before it was opened. */
     private int beganInTerm;
 
@@ -26,7 +21,7 @@ public final class RecoveryWatch {
         int before = lastTerm;
         for (int i = 0; i < entries.size(); i++) {
             int term = entries.get(i).term();
-            if (term >= MIN_RECOVERED_TERM && term - before >= MIN_SKIPPED_TERMS && term > beganInTerm) {
+            if (RecoveryTerms.isRecoveryBetween(before, term) && term > beganInTerm) {
                 return true;
             }
             before = Math.max(before, term);

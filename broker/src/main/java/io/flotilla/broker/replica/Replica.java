@@ -315,9 +315,16 @@ public final class Replica extends ReplicaView {
     }
 
     private void updateDuties() {
-        setDuty(Duty.COMPACTION, config.compact() && log.compaction().hasClosedSegments());
+        setDuty(
+                Duty.COMPACTION,
+                config.compact() && !isCleanupPaused() && log.compaction().hasClosedSegments());
         setDuty(Duty.TIERING, mayHaveObjects() || mayHaveBackup());
         setDuty(Duty.TRANSACTIONS, lastStableOffset < highWatermark);
+    }
+
+    /** Whether the topic's settings must not delete records now, because they may be outdated. */
+    public boolean isCleanupPaused() {
+        return config.cleanupPaused() && !TopicNames.isInternal(log.id().topic());
     }
 
     private boolean mayHaveBackup() {

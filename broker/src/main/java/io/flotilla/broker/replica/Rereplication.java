@@ -75,6 +75,20 @@ final class Rereplication {
         return true;
     }
 
+    /**
+     * Sets aside a log with entries that a forced recovery gave up, because it may be the last copy of acknowledged records. The
+     * metadata log is truncated instead, unless the broker has acted on those entries.
+     *
+     * @return whether the replica keeps its log
+     */
+    boolean checkSuperseded(boolean committed) {
+        if (!committed && replica.id().equals(PartitionId.METADATA)) {
+            return true;
+        }
+        replica.beginAnew("it has entries that a forced recovery gave up, so it is re-replicated");
+        return false;
+    }
+
     /** A snapshot has replaced the log, so earlier recoveries no longer matter. */
     void snapshotInstalled() {
         recoveries.began(replica.group().core().term());

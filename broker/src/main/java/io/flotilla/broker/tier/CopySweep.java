@@ -8,6 +8,7 @@ import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.RemoteObject;
+import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -60,7 +61,7 @@ final class CopySweep implements Job {
     private boolean isUnwanted() {
         return (copy.saved().exists() || copy.draft != null)
                 && switch (copy.mode()) {
-                    case NONE -> true;
+                    case NONE -> !replica.isCleanupPaused();
                     case TIERED ->
                         manifest.savedEndOffset() >= copy.saved().generation().endOffset();
                     case COPIED -> false;
@@ -83,13 +84,23 @@ final class CopySweep implements Job {
                     if (!confirmed) {
                         throw new NotLeaderException(replica.name() + " cannot confirm its leadership");
                     }
-                    return copy.call(store -> new Generations(store, leader.origin()).objectKeys());
+                    return copy.call(this::list);
                 })
                 .thenCompose(this::sweep);
     }
 
-    private CompletableFuture<Void> sweep(List<String> listed) {
-        Set<String> unnamed = new LinkedHashSet<>(listed);
+    /** Objects up to {@code supersededTerm} may be the only copy of records that a forced recovery lost. */
+    private record Listing(List<String> keys, int supersededTerm) {}
+
+    private Listing list(ObjectStore store) throws IOException {
+        Generations generations = new Generations(store, leader.origin());
+        return new Listing(
+                generations.objectKeys(),
+                generations.superseded().orElse(SavedGeneration.NONE).lastUploadTerm());
+    }
+
+    private CompletableFuture<Void> sweep(Listing listed) {
+        Set<String> unnamed = new LinkedHashSet<>(listed.keys());
         copy.missingKey = null;
         for (RemoteObject object : copy.saved().generation().objects()) {
             if (!unnamed.remove(object.copyKey())) {
@@ -100,7 +111,7 @@ final class CopySweep implements Job {
             copy.draft.objects().forEach(object -> unnamed.remove(object.copyKey()));
         }
         List<String> garbage = unnamed.stream()
-                .filter(this::isOfNoSuccessor)
+                .filter(key -> mayDelete(key, listed.supersededTerm()))
                 .limit(ObjectStore.MAX_KEYS)
                 .toList();
         return services.store().delete(replica.loop(), garbage).thenAccept(count -> {
@@ -109,9 +120,9 @@ final class CopySweep implements Job {
         });
     }
 
-    private boolean isOfNoSuccessor(String key) {
+    private boolean mayDelete(String key, int supersededTerm) {
         return ObjectName.parse(key.substring(key.lastIndexOf('/') + 1))
-                .filter(name -> name.term() <= leader.term())
+                .filter(name -> name.term() > supersededTerm && name.term() <= leader.term())
                 .isPresent();
     }
 }

@@ -114,6 +114,9 @@ final class CopyUploads implements Job {
         } else if (!copy.isInStore()) {
             // Tells later leaders that there may be objects to sweep.
             return copy.save(Generation.EMPTY, SavedGeneration.NEVER);
+        } else if (copy.draft == null
+                && log.backup().hasDivergedFrom(copy.saved().generation())) {
+            return copy.supersede();
         }
         Generation draft = (copy.draft == null ? beginRound() : copy.draft).from(log.logStartOffset());
         copy.draft = draft;
@@ -134,9 +137,6 @@ final class CopyUploads implements Job {
 
     private Generation beginRound() {
         Generation saved = copy.saved().generation();
-        if (log.backup().hasDivergedFrom(saved)) {
-            throw copy.diverged();
-        }
         aimAtStableOffset();
         minEndOffset = saved.endOffset();
         nextRoundMs = services.elapsedMs() + services.settings().copyIntervalMs();

@@ -40,6 +40,7 @@ final class Expiry implements Job {
     private boolean mayDiscard() {
         Manifest manifest = log.manifest();
         return replica.config().tiering().discards()
+                && !replica.isCleanupPaused()
                 && !manifest.isEmpty()
                 && log.logStartOffset() >= manifest.localStartOffset();
     }

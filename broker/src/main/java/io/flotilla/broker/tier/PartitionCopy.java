@@ -99,8 +99,26 @@ final class PartitionCopy {
         }
     }
 
+    /** Sets aside a saved generation with records that the log has lost, so that a new one can start. */
+    CompletableFuture<Void> supersede() {
+        SavedGeneration old = saved;
+        if (formatVersion.getAsInt() < Generations.SUPERSEDED_FORMAT || old.lastUploadTerm() >= leader.term()) {
+            throw diverged();
+        }
+        return call(objects -> {
+                    new Generations(objects, leader.origin()).saveSuperseded(old);
+                    return old;
+                })
+                .thenCompose(kept -> save(Generation.EMPTY, SavedGeneration.NEVER))
+                .thenRun(() -> LOG.warn(
+                        "{}: starting a new backup, because the old one has records that the log has lost."
+                                + " `flotilla topic restore --before-recovery` reads the old one until you delete {} in the object store",
+                        leader.replica().name(),
+                        Generations.supersededFolder(leader.origin())));
+    }
+
     /** Forgets the copy, and returns the failure to throw. The copy may be all that is left of some records, so an operator decides. */
-    IllegalStateException diverged() {
+    private IllegalStateException diverged() {
         loaded = false;
         set(SavedGeneration.NONE);
         return new IllegalStateException(

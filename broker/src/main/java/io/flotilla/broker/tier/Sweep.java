@@ -1,9 +1,9 @@
 package io.flotilla.broker.tier;
 
-import io.flotilla.broker.replica.RecoveryWatch;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.raft.core.RecoveryTerms;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,12 +40,9 @@ final class Sweep implements Job {
         return "sweep orphaned objects";
     }
 
-    /** After an unsafe recovery, an object that the manifest does not name may be the only copy of lost records. */
     @Override
     public boolean isDue() {
-        return leader.replica().mayHaveObjects()
-                && leader.term() < RecoveryWatch.MIN_RECOVERED_TERM
-                && services.elapsedMs() >= dueMs;
+        return leader.replica().mayHaveObjects() && services.elapsedMs() >= dueMs;
     }
 
     @Override
@@ -62,9 +59,14 @@ final class Sweep implements Job {
         return page.objects().stream()
                 .map(ObjectStore.Listed::key)
                 .filter(key -> ObjectName.parse(key.substring(prefix.length()))
-                        .filter(name -> name.term() <= leader.term() && !names(manifest, name))
+                        .filter(name -> isOfThisHistory(name) && !names(manifest, name))
                         .isPresent())
                 .toList();
+    }
+
+    /** An object from before a forced recovery may be the only copy of lost records. */
+    private boolean isOfThisHistory(ObjectName name) {
+        return name.term() <= leader.term() && !RecoveryTerms.isRecoveryBetween(name.term(), leader.term());
     }
 
     private static boolean names(Manifest manifest, ObjectName name) {

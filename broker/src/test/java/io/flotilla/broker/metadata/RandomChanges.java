@@ -22,6 +22,7 @@ import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.ClusterPinRecord;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.ClusterRebalanceRecord;
+import io.flotilla.wire.message.ClusterRecoveryRecord;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ClusterScramCredentialRecord;
@@ -69,6 +70,11 @@ final class RandomChanges {
         if (random.nextInt(30) == 0) {
             return new ClusterRestoreRecord(
                     new UUID(0, random.nextInt(3)), new UUID(1, random.nextInt(3)), 1 + random.nextInt(3));
+        }
+        TopicInfo recovered = state.topicsByName.get("topic." + random.nextInt(100));
+        if (recovered != null) {
+            return new ClusterRecoveryRecord(
+                    recovered.id(), random.nextInt(recovered.partitions()), random.nextInt(1 << 30));
         }
         return switch (random.nextInt(17)) {
             case 0 ->

@@ -196,6 +196,11 @@ public abstract class TestMetadata {
             return answer();
         }
 
+        @Override
+        public CompletableFuture<?> recovered(PartitionId partition, int term) {
+            return answer();
+        }
+
         private CompletableFuture<Void> answer() {
             return held
                     ? CompletableFuture.failedFuture(new IllegalStateException("the metadata cannot be reached"))

@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
             "Force one surviving replica to lead when a majority of a partition's replicas is lost for good. A corrupt replica"
                     + " keeps the records before the corruption. If no replica has any data, the partition restarts empty.",
             "Without --unsafe --yes it only shows the plan and what is at risk. Records that only the lost replicas had are"
-                    + " gone afterwards, acknowledged or not; and the lost replicas must never come back with their old data."
+                    + " gone afterwards, acknowledged or not. A broker may return later on its old disk: start it"
+                    + " while the new leader runs, and it sets the outdated log aside and rejoins."
         })
 final class RecoverCommand implements Runnable {
     /** How long brokers may take to open their replicas once the metadata is led again. */
@@ -106,6 +107,9 @@ final class RecoverCommand implements Runnable {
         List<Recovery> rest = new ArrayList<>(needed);
         if (needed.get(0).isMetadata() && needed.get(0).survivor() >= 0) {
             force(reports, rest.remove(0));
+            if (!needed.get(0).beginsAnew()) {
+                RecoveryFormat.printAfterMetadata(out());
+            }
             // Brokers that were started without metadata open their other replicas only now.
             rest = all ? awaitReplicas(reports) : rest;
         }

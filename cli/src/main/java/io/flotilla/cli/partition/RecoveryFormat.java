@@ -78,8 +78,7 @@ final class RecoveryFormat {
         }
         out.printf("  Lost: every record from offset %d on that %s acknowledged.%n", end, brokers(recovery.lost()));
         if (recovery.isMetadata()) {
-            out.println("  These are changes of topics and of their settings. Check retention right"
-                    + " after the recovery: older settings return, and may delete data.");
+            out.println("  These are changes of topics, settings, users and ACLs.");
         }
         out.println();
     }
@@ -145,32 +144,31 @@ final class RecoveryFormat {
         out.println();
     }
 
+    /** What the operator must do after a recovery of the metadata. */
+    static void printAfterMetadata(PrintWriter out) {
+        out.println(
+                "Start old brokers one at a time while this one runs: an old majority could elect a leader of its own.");
+        out.println("Older settings may be back. Check each topic's retention, cleanup.policy, tiering and backup.");
+        out.println(
+                "From format version 6, retention and compaction are paused until you run: flotilla cluster config unset log.cleanup.paused");
+        out.flush();
+    }
+
     /** How to go on from a dry run. */
     static void printAdvice(List<Recovery> needed, boolean all, PrintWriter out) {
-        SortedSet<Integer> lost = new TreeSet<>();
+        SortedSet<Integer> silent = new TreeSet<>();
         SortedSet<Integer> emptied = new TreeSet<>();
-        SortedSet<Integer> holders = new TreeSet<>();
         for (Recovery recovery : needed) {
+            silent.addAll(recovery.untold());
             if (recovery.beginsAnew()) {
-                lost.addAll(recovery.untold());
                 emptied.addAll(recovery.survivors().keySet());
-            } else {
-                lost.addAll(recovery.lost());
-                holders.add(recovery.survivor());
-                recovery.survivors().forEach((broker, replica) -> {
-                    if (replica.lastIndex() > 0) {
-                        holders.add(broker);
-                    }
-                });
             }
         }
-        // A broker that one partition has lost may hold the best copy of another.
-        lost.removeAll(holders);
-        out.println("Nothing was done."
-                + (lost.isEmpty()
-                        ? ""
-                        : " Make sure first that " + brokers(lost)
-                                + " cannot come back with the data they had: wipe their log.dirs, or keep them down."));
+        out.println("Nothing was done. A recovery needs no change to any broker's files.");
+        if (!silent.isEmpty()) {
+            out.println("More records may be on " + brokers(silent)
+                    + ". If you can bring those replicas back, do that instead.");
+        }
         if (!emptied.isEmpty()) {
             out.println("If a disk that " + brokers(emptied) + " had before still works, start on that instead.");
         }

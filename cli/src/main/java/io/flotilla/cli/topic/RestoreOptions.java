@@ -1,5 +1,6 @@
 package io.flotilla.cli.topic;
 
+import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.ProgressLine;
@@ -46,6 +47,12 @@ public final class RestoreOptions {
             description = "Leave the schema registry alone. Records with schema ids may then decode wrongly.")
     private boolean skipSchemas;
 
+    @Option(
+            names = "--before-recovery",
+            description =
+                    "Where a forced recovery has lost records of an untiered partition, restore the backup from before it.")
+    private boolean beforeRecovery;
+
     public @Nullable String from() {
         return from;
     }
@@ -65,10 +72,17 @@ public final class RestoreOptions {
         try (KafkaClient client = connect.get();
                 ProgressLine line = new ProgressLine(err, Terminal.shows("stderr"))) {
             SavedTopics saved = SavedTopics.read(client);
+            if (beforeRecovery && saved.formatVersion() < Generations.SUPERSEDED_FORMAT) {
+                throw new CommandException(
+                        "--before-recovery needs a cluster at format version " + Generations.SUPERSEDED_FORMAT);
+            }
             saved.problems().forEach(problem -> line.note("warning: " + problem));
             long start = System.nanoTime();
             restore = new Restore(
-                    client, saved, new Restore.Options(replicationFactor, dryRun, skipSchemas), (fraction, text) -> {
+                    client,
+                    saved,
+                    new Restore.Options(replicationFactor, dryRun, skipSchemas, beforeRecovery),
+                    (fraction, text) -> {
                         Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
                         if (elapsed.compareTo(QUIET) > 0) {
                             line.show(elapsed, fraction, text);

@@ -364,7 +364,7 @@ class ExplainTest {
                 .with(2, open(2, -1, 150).forgetful(true))
                 .unreachable(3);
 
-        assertThat(recovery()).contains("Make sure first that broker 3 cannot come back");
+        assertThat(recovery()).contains("More records may be on broker 3.").doesNotContain("wipe");
     }
 
     private static Replica.Builder empty(Integer... assigned) {

@@ -44,7 +44,8 @@ public final class Restore {
     private final Set<String> problems = new LinkedHashSet<>();
 
     /** {@code replicationFactor} is null for that of the saved topics. */
-    public record Options(@Nullable Short replicationFactor, boolean dryRun, boolean skipSchemas) {}
+    public record Options(
+            @Nullable Short replicationFactor, boolean dryRun, boolean skipSchemas, boolean beforeRecovery) {}
 
     /**
      * A topic as it was restored, or would be.
@@ -96,7 +97,8 @@ public final class Restore {
                     source.clusterId(),
                     source.backupId(),
                     topic.map(Topic::topicId).orElse(ZERO_UUID),
-                    options.dryRun());
+                    options.dryRun(),
+                    options.beforeRecovery());
             RestoreSchemasResponse response = client.retrying(() -> askRegistry(request));
             if (!response.served() && topic.isPresent()) {
                 awaitLeaders(List.of(restore(topic.get())));
@@ -167,7 +169,8 @@ public final class Restore {
                 topic.topicId(),
                 Objects.requireNonNullElse(options.replicationFactor(), (short) -1),
                 dryRun,
-                true);
+                true,
+                options.beforeRecovery());
         RestoreTopicResponse restored = client.retrying(() -> {
             RestoreTopicResponse response = client.call(request, RestoreTopicResponse.class);
             client.check(

@@ -172,12 +172,8 @@ final class PartitionToolsTest {
             int left = broker;
             cluster.startBroker(left);
             Await.untilAsserted(() -> assertThat(cluster.log(left))
-                    .containsSubsequence(
-                            "move __cluster_metadata-0 out of its log", "Broker " + left + " has stopped"));
+                    .containsSubsequence("Restart this broker", "Broker " + left + " has stopped"));
             cluster.stop(left);
-            Files.move(
-                    cluster.data(left).resolve("__cluster_metadata-0"),
-                    cluster.data(left).resolveSibling("away"));
             cluster.startBroker(left);
         }
         cluster.awaitReady();

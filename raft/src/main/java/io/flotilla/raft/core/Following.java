@@ -68,7 +68,10 @@ final class Following {
 
     /** See {@link RaftCore#firstNewIndex}. */
     long firstNewIndex(AppendRequest request) {
-        if (isInstalling() || request.term() < replica.term() || !matches(request.prevIndex(), request.prevTerm())) {
+        if (isInstalling()
+                || request.term() < replica.term()
+                || replica.hasLogFromBeforeRecovery(request.term())
+                || !matches(request.prevIndex(), request.prevTerm())) {
             return 0;
         }
         List<EntryRef> entries = request.entries();
@@ -78,6 +81,35 @@ final class Following {
             }
         }
         return 0;
+    }
+
+    /** See {@link RaftCore#supersededIndex}. */
+    long supersededIndex(RaftMessage message) {
+        if (!replica.isForgetful()
+                || message.term() < replica.term()
+                || !RecoveryTerms.isRecoveryBetween(log.lastTerm(), message.term())) {
+            return 0;
+        }
+        if (message instanceof SnapshotRequest snapshot && contradicts(snapshot.lastIndex(), snapshot.lastTerm())) {
+            return snapshot.lastIndex();
+        }
+        if (message instanceof AppendRequest request) {
+            if (contradicts(request.prevIndex(), request.prevTerm())) {
+                return request.prevIndex();
+            }
+            for (EntryRef entry : request.entries()) {
+                if (contradicts(entry.firstIndex(), entry.term())) {
+                    return entry.firstIndex();
+                }
+            }
+        }
+        return 0;
+    }
+
+    /** Whether this log has, or had before its start moved, an entry of another term at an index. */
+    private boolean contradicts(long index, int term) {
+        long base = log.firstIndex() - 1;
+        return index < base ? term > log.termAt(base) : index <= log.lastIndex() && log.termAt(index) != term;
     }
 
     /** See {@link RaftCore#isAddedBackBy}. */

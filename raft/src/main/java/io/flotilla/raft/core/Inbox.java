@@ -70,6 +70,7 @@ final class Inbox {
     }
 
     private void onVoteRequest(int from, VoteRequest request) {
+        roles.learnRecovery(request.preVote() ? request.term() - 1 : request.term());
         boolean isNews = request.term() > replica.term();
         if (isNews && from == replica.leaderId()) {
             replica.forgetLeader(); // A leader that wants votes leads no more.
@@ -128,6 +129,11 @@ final class Inbox {
         if (term < replica.term()) {
             tellOfTerm(from);
             return false;
+        }
+        boolean mayBeSuperseded = replica.hasLogFromBeforeRecovery(term);
+        roles.learnRecovery(term);
+        if (mayBeSuperseded) {
+            return false; // The leader asks again, and the host can then see whether the log is superseded.
         }
         if (!replica.rules.mayTakeIn(replica.isForgetful(), replica.outbox.isForgetfulnessPersisted())) {
             return false; // A crash would make this replica forget even that it forgot, and leave what it takes in now.

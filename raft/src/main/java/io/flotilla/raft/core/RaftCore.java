@@ -24,9 +24,6 @@ public final class RaftCore {
     /** The id that stands for no node. */
     public static final int NO_NODE = -1;
 
-    /** A forced term is so far ahead of all that the lost voters may have begun without this replica. */
-    public static final int FORCED_TERMS = 1_000;
-
     private final Replica replica;
     private final RaftLog log;
     private final Election election;
@@ -180,11 +177,11 @@ public final class RaftCore {
 
     /**
      * Makes this replica the only voter of its group, whatever the other members hold or have promised. <b>Unsafe</b>: what they
-     * acknowledged and this replica lacks is lost, and they must never come back with what they had. For people to decide, when
+     * acknowledged and this replica lacks is lost, and they can elect a leader of their own until they learn the new term. For people to decide, when
      * a majority is lost for good; nothing in Flotilla does it by itself. The replica starts a new term, far ahead of its own,
      * in which it opens with a configuration entry that names itself alone; with that everything in its log gets committed.
      *
-     * @param term to begin with, if that is at least {@link #FORCED_TERMS} ahead of this replica. Which one the others had come to is unknown here, and who remembers
+     * @param term to begin with, if that is at least {@link RecoveryTerms#SKIPPED} ahead of this replica. Which one the others had come to is unknown here, and who remembers
      *     it takes nobody in an earlier one for the leader
      * @return why not, for people, or null when it has begun; success shows as a change of role
      */
@@ -196,7 +193,7 @@ public final class RaftCore {
         if (!replica.configuration().members().contains(replica.id())) {
             return "this replica is not a member of its group";
         }
-        roles.force(Math.max(term, term() + FORCED_TERMS));
+        roles.force(Math.max(term, term() + RecoveryTerms.SKIPPED));
         return null;
     }
 
@@ -221,6 +218,16 @@ public final class RaftCore {
         }
         roles.force(term);
         return null;
+    }
+
+    /** Reports that the group had a leader in this term. A replica that missed a forced recovery before it stops leading and voting. */
+    public void learnRecovery(int term) {
+        roles.learnRecovery(term);
+    }
+
+    /** An index at which a leader's message shows that a forced recovery gave up this log's entry; 0 if it shows none. */
+    public long supersededIndex(RaftMessage message) {
+        return following.supersededIndex(message);
     }
 
     private String obstacleToDecidingAlone() {

@@ -86,9 +86,22 @@ final class Replica {
         leaderId = RaftCore.NO_NODE;
     }
 
-    /** Enters a later term, in which this replica has not voted. What was forgotten stays so. */
+    /**
+     * Enters a later term, in which this replica has not voted. What was forgotten stays so. A replica that missed a forced recovery
+     * loses its vote in the same write: with the new term and the old members, it could otherwise depose the recovery's leader.
+     */
     void enterTerm(int term) {
-        hardState = new HardState(term, isForgetful() ? HardState.FORGOTTEN : RaftCore.NO_NODE);
+        boolean abstains = isForgetful() || missedRecoveryBefore(term);
+        hardState = new HardState(term, abstains ? HardState.FORGOTTEN : RaftCore.NO_NODE);
+    }
+
+    /** True if this replica has entries, and a term is its first sign of a forced recovery. */
+    boolean hasLogFromBeforeRecovery(int term) {
+        return log.lastIndex() > 0 && missedRecoveryBefore(term);
+    }
+
+    boolean missedRecoveryBefore(int term) {
+        return rules.abstainsAfterRecovery(RecoveryTerms.isRecoveryBetween(term(), term));
     }
 
     /** True if this replica lost what it had promised, and has not been readmitted. */

@@ -42,6 +42,13 @@ final class Roles {
         }
     }
 
+    /** See {@link RaftCore#learnRecovery}. */
+    void learnRecovery(int term) {
+        if (replica.missedRecoveryBefore(term)) {
+            adopt(term);
+        }
+    }
+
     /** Follows {@code leaderId}, or nobody yet, in the current or a later term. */
     void becomeFollower(int term, int leaderId) {
         if (term > replica.term()) {

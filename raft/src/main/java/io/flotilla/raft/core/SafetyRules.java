@@ -119,6 +119,11 @@ public class SafetyRules {
         return outlived;
     }
 
+    /** A replica that missed a forced recovery neither votes nor stands until a leader of the new history readmits it. */
+    boolean abstainsAfterRecovery(boolean missedRecovery) {
+        return missedRecovery;
+    }
+
     /** It is readmitted under a name that nobody but its present incarnation has had. */
     boolean isNamed(long named, long incarnation) {
         return named == incarnation;

@@ -139,6 +139,9 @@ final class GroupDriver {
                 succession.askedForVote(request);
             }
             input(() -> {
+                if (isSupersededBy(step)) {
+                    return;
+                }
                 if (step instanceof AppendRequest request) {
                     append(from, pace.admit(request, payload.readableBytes()));
                 } else {
@@ -152,6 +155,11 @@ final class GroupDriver {
             receivedPayload = null;
             entries.close();
         }
+    }
+
+    private boolean isSupersededBy(RaftMessage message) {
+        long index = core.supersededIndex(message);
+        return index > 0 && !listener.keepsLogWhenSuperseded(index <= core.commitIndex());
     }
 
     private void append(int from, AppendRequest request) {

@@ -38,6 +38,16 @@ public interface GroupListener {
         return true;
     }
 
+    /**
+     * A forced recovery gave up entries of this log.
+     *
+     * @param committed whether this replica knows them to be committed; it cannot keep its log then
+     * @return true to truncate them; false to drop the leader's message and replace the replica with an empty one
+     */
+    default boolean keepsLogWhenSuperseded(boolean committed) {
+        return !committed;
+    }
+
     /** Whether the log may continue with a request that has new entries. If not, the listener must have the replica replaced. */
     default boolean takesEntries(AppendRequest request) {
         return true;

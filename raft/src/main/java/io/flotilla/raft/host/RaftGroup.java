@@ -140,6 +140,13 @@ public final class RaftGroup {
         return afterForcing(core.forceSoleVoter(term));
     }
 
+    /** See {@link RaftCore#learnRecovery}. */
+    public void learnRecovery(int term) {
+        if (term > core.term()) {
+            input(() -> core.learnRecovery(term));
+        }
+    }
+
     /** Has the group begin anew with this empty replica alone, unsafely; see {@link RaftCore#foundAnew}. Returns why not, or null. */
     public String foundAnew(int term) {
         if (isClosed()) {

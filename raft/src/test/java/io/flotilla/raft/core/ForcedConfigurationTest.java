@@ -4,9 +4,11 @@ import static io.flotilla.raft.core.LoneCore.append;
 import static io.flotilla.raft.core.LoneCore.drain;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.VoteRequest;
+import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import java.util.ArrayList;
@@ -201,5 +203,36 @@ class ForcedConfigurationTest {
         drain(core);
         assertThat(core.configuration().voters()).isEqualTo(NodeSet.of(1));
         assertThat(core.configuration().incarnation(2)).isEqualTo(7);
+    }
+
+    /** Any message can bring the term: here, the new leader's refusal of a pre-vote. */
+    @Test
+    void aReplicaThatMissedARecoveryLosesItsVoteWithTheTerm() {
+        RaftCore old = survivor();
+        old.step(3, new VoteResponse(RecoveryTerms.next(1, 0), true, false));
+        assertThat(old.ready().hardState()).isEqualTo(new HardState(RecoveryTerms.next(1, 0), HardState.FORGOTTEN));
+    }
+
+    @Test
+    void manyElectionsAreNoRecovery() {
+        RaftCore core = survivor();
+        core.step(3, new VoteResponse(1_000_000, true, false));
+        assertThat(core.isForgetful()).isFalse();
+    }
+
+    @Test
+    void anOldLogIsSupersededOnlyIfItReachesPastTheRecovery() {
+        RaftCore old = survivor();
+        int term = RecoveryTerms.next(1, 0);
+        old.step(2, AppendRequest.probe(1, 2, 1, 2));
+        old.learnRecovery(term);
+        drain(old);
+        assertThat(old.supersededIndex(AppendRequest.probe(term, 2, 1, 0))).isZero();
+        assertThat(old.supersededIndex(AppendRequest.probe(term, 3, term, 0))).isZero();
+        assertThat(old.supersededIndex(AppendRequest.probe(term, 2, term, 0))).isEqualTo(2);
+        old.compacted(3);
+        assertThat(old.supersededIndex(AppendRequest.probe(term, 1, term, 0)))
+                .as("before the log's start")
+                .isEqualTo(1);
     }
 }

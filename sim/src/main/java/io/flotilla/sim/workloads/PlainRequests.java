@@ -21,7 +21,8 @@ public final class PlainRequests {
     private PlainRequests() {}
 
     /** Returns a request with one record of zeros, for all replicas to acknowledge. */
-    static ProduceRequest produce(SimClient client, UUID topicId, Partition partition, int valueBytes, int timeoutMs) {
+    public static ProduceRequest produce(
+            SimClient client, UUID topicId, Partition partition, int valueBytes, int timeoutMs) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
             builder.append(client.process().millis(), null, new byte[valueBytes]);
             return ProduceRequest.builder()

@@ -101,4 +101,11 @@ public final class WrongRaft {
             return true;
         }
     };
+
+    public static final SafetyRules OLD_REPLICAS_VOTE_AFTER_RECOVERY = new SafetyRules() {
+        @Override
+        boolean abstainsAfterRecovery(boolean missedRecovery) {
+            return false;
+        }
+    };
 }

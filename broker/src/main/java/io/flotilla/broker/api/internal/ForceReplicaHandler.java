@@ -5,6 +5,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.Retry;
+import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.Identifiers;
@@ -18,6 +19,7 @@ import io.flotilla.broker.request.Route;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.core.Role;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -41,7 +43,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     private static final long LOOK_MS = 20;
     private static final int LOOKS = 500;
     private static final long PATIENCE_NANOS = 10_000_000_000L;
-    private static final long TERM_MS = 2_000;
+    private static final int RECORD_POLLS = 100;
     /** Brokers that live have called this one by then, however lately it was started: they dial at least twice a second. */
     private static final long CALLS_MS = 1_000;
     /** What is reported of a replica that is not open. */
@@ -87,15 +89,15 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no open replica here");
         }
         boolean isMetadata = id.equals(PartitionId.METADATA);
-        return (isMetadata ? awaitCalls(context.loop()) : noteGoingOn(context.loop(), id))
+        return (isMetadata ? delay(context.loop(), CALLS_MS) : noteGoingOn(context.loop(), id))
                 .thenCompose(nothing -> replica == null
                         ? openDamaged(id).thenCompose(opened -> PartitionCalls.ask(opened, () -> lead(context, opened)))
                         : PartitionCalls.ask(replica, () -> force(context, request, replica)));
     }
 
-    private static CompletableFuture<Void> awaitCalls(EventLoop loop) {
+    private static CompletableFuture<Void> delay(EventLoop loop, long ms) {
         CompletableFuture<Void> over = new CompletableFuture<>();
-        loop.schedule(() -> over.complete(null), CALLS_MS);
+        loop.schedule(() -> over.complete(null), ms);
         return over;
     }
 
@@ -185,15 +187,29 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
             LOG.warn("Unsafe recovery of {} was refused: {}", replica.name(), obstacle);
             throw new ApiException(ErrorCode.INVALID_REQUEST, obstacle);
         }
-        return watch(replica);
+        return watch(replica)
+                .thenCompose(response -> awaitRecord(replica.loop(), replica.id(), response.term(), RECORD_POLLS)
+                        .thenApply(nothing -> response));
     }
 
-    /**
-     * A term to begin with. Brokers and clients go by the leader of the highest term they have heard of, and which that is nobody here may
-     * remember. The time since 1970 in units of two seconds, good until 2106, is more than a partition has had elections, and grows faster.
-     */
-    private int lateTerm() {
-        return (int) (clock.millis() / TERM_MS);
+    /** Delays the answer until the metadata shows the recovery. A partition can be recovered without metadata, so the wait is short. */
+    private CompletableFuture<Void> awaitRecord(EventLoop loop, PartitionId id, int term, int polls) {
+        MetadataImage now = image.get();
+        TopicInfo topic = now.topic(id.topicId());
+        if (topic == null
+                || now.features().formatVersion() < Assignment.RECOVERY_FORMAT
+                || !RecoveryTerms.isRecoveryBetween(
+                        topic.assignments().get(id.partition()).recoveryTerm(), term)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (polls == 0) {
+            LOG.warn(
+                    "The cluster metadata has not recorded the recovery of {}-{} yet. Keep this broker running until the metadata has a leader",
+                    topic.name(),
+                    id.partition());
+            return CompletableFuture.completedFuture(null);
+        }
+        return delay(loop, LOOK_MS).thenCompose(nothing -> awaitRecord(loop, id, term, polls - 1));
     }
 
     /** Why a replica of the metadata cannot lead, or null. A replica drops its old log before it copies the snapshot. */
@@ -229,7 +245,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
                         + " partition restarts empty with it. All its records are lost.",
                 replica.name(),
                 context.clientAddress());
-        return replica.group().foundAnew(lateTerm());
+        return replica.group().foundAnew(RecoveryTerms.next(replica.term(), clock.millis()));
     }
 
     private String forceSoleVoter(RequestContext context, Replica replica) {
@@ -240,7 +256,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
                 context.clientAddress(),
                 replica.logEndOffset(),
                 replica.highWatermark());
-        return replica.group().forceSoleVoter(lateTerm());
+        return replica.group().forceSoleVoter(RecoveryTerms.next(replica.term(), clock.millis()));
     }
 
     private static CompletableFuture<ForceReplicaResponse> watch(Replica replica) {

@@ -327,6 +327,7 @@ public final class BrokerProperties {
                             LogProperties.LOG_RETENTION_MINUTES,
                             LogProperties.LOG_RETENTION_HOURS,
                             LogProperties.LOG_RETENTION_CHECK_MS,
+                            LogProperties.CLEANUP_PAUSED,
                             LogProperties.WRITE_CACHING,
                             ReplicationProperties.FLUSH_MESSAGES,
                             ReplicationProperties.FLUSH_MS)),

@@ -128,6 +128,15 @@ public final class LogProperties {
             .byDefault("300000")
             .doc("How often partitions are looked at for segments to delete, in milliseconds.");
 
+    /** The first format version that has {@link #CLEANUP_PAUSED}. */
+    public static final int CLEANUP_PAUSED_FORMAT = 6;
+
+    public static final Property<Boolean> CLEANUP_PAUSED = Property.bool("log.cleanup.paused")
+            .byDefault("false")
+            .changeable()
+            .doc("Pause retention, compaction and the deletion of switched-off backups, except for internal topics."
+                    + " A forced recovery of the cluster metadata sets it, because older topic settings may be back.");
+
     public static final Property<Boolean> WRITE_CACHING = Property.bool("write.caching")
             .byDefault("false")
             .changeable()

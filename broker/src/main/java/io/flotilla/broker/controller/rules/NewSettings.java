@@ -4,6 +4,7 @@ import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.LeaderPreference;
+import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
@@ -72,6 +73,8 @@ public final class NewSettings {
                 Refusal.unlessFormat(name, 4, features);
             } else if (SINCE_FORMAT_5.contains(name) || IcebergTopic.NAMES.contains(name)) {
                 Refusal.unlessFormat(name, 5, features);
+            } else if (name.equals(LogProperties.CLEANUP_PAUSED.name())) {
+                Refusal.unlessFormat(name, LogProperties.CLEANUP_PAUSED_FORMAT, features);
             }
         }
         if (features.formatVersion() >= 2) {

@@ -16,6 +16,9 @@ import java.util.UUID;
  * or {@link io.flotilla.log.remote.format.CorruptObjectException} for what fails its check.
  */
 public final class Generations {
+    /** From this format version, every leader spares the objects of a {@linkplain #superseded superseded} generation. */
+    public static final int SUPERSEDED_FORMAT = 6;
+
     private final Folders folders;
     private final Origin origin;
 
@@ -37,6 +40,22 @@ public final class Generations {
     /** Empty until a leader has begun to copy the partition. */
     public Optional<SavedGeneration> newest() throws IOException {
         return folders.newest(folder(origin), SavedGeneration::read);
+    }
+
+    /** The prefix under which {@link #saveSuperseded} writes. */
+    public static String supersededFolder(Origin origin) {
+        return folder(origin, "superseded");
+    }
+
+    /** Keeps a generation with records that the log has lost. It replaces none that an earlier recovery left. */
+    public void saveSuperseded(SavedGeneration saved) throws ObjectStoreException {
+        folders.save(
+                supersededFolder(origin) + new Revision(saved.lastUploadTerm(), 0) + "/", Revision.ONLY, saved::write);
+    }
+
+    /** The last generation that {@link #saveSuperseded} kept. */
+    public Optional<SavedGeneration> superseded() throws IOException {
+        return folders.newest(supersededFolder(origin), SavedGeneration::read);
     }
 
     /** The keys of the objects with records, in order, whether a generation names them or not. */

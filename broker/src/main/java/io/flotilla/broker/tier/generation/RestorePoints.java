@@ -87,6 +87,12 @@ public final class RestorePoints {
         return point.problems().isEmpty() ? point : adopt(saved(source));
     }
 
+    /** Like {@link #find}, but takes the copy that a forced recovery has superseded, if there is one. */
+    public RestorePoint findBeforeRecovery(Origin source) throws IOException {
+        Optional<SavedGeneration> old = new Generations(store, source).superseded();
+        return old.isEmpty() ? find(source) : adopt(new RestorePoint(SavedPartition.EMPTY, old.get(), List.of()));
+    }
+
     private RestorePoint adopt(RestorePoint saved) throws ObjectStoreException {
         Set<RemoteObject> missing = missing(saved);
         Predicate<RemoteObject> exists = object -> !missing.contains(object);

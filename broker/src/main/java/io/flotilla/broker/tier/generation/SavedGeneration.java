@@ -17,6 +17,14 @@ public record SavedGeneration(int term, long savedMs, Generation generation) {
         return savedMs != NEVER;
     }
 
+    /** The term of the leader that uploaded the last object; -1 without objects. */
+    public int lastUploadTerm() {
+        return generation.objects().stream()
+                .mapToInt(object -> object.name().term())
+                .max()
+                .orElse(-1);
+    }
+
     SavedGeneration with(Generation changed) {
         return new SavedGeneration(term, savedMs, changed);
     }

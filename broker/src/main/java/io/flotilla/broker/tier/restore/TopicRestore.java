@@ -151,7 +151,8 @@ public final class TopicRestore {
 
     private Partition adopt(ObjectStore objects, UUID newId, int partition) throws IOException {
         RestorePoints points = new RestorePoints(objects);
-        RestorePoint base = points.find(new Origin(request.clusterId(), request.topicId(), partition));
+        Origin source = new Origin(request.clusterId(), request.topicId(), partition);
+        RestorePoint base = request.beforeRecovery() ? points.findBeforeRecovery(source) : points.find(source);
         if (base.isCopy() && image.features().formatVersion() < BackupMode.COPIES_FORMAT) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,

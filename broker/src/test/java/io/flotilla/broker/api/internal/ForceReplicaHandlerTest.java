@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Going on without a majority, because somebody said so. */
 class ForceReplicaHandlerTest {
@@ -275,21 +277,13 @@ class ForceReplicaHandlerTest {
         recover(1);
     }
 
-    /** What must not happen, and what becomes of it when it does. */
-    @Test
-    void lostReplicasThatComeBackWithTheirDataGiveInToTheSurvivor() {
-        recoverBehindTheOthers(false);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lostReplicasThatReturnFollowTheSurvivor(boolean knowWhatWasCommitted) {
+        recoverBehindTheOthers(knowWhatWasCommitted);
         cluster.await(() -> cluster.records(leader).size() == 4);
         assertThat(cluster.replica(leader).failure()).isNull();
         assertThat(cluster.records(leader)).containsExactly("0:a", "1:b", "2:c", "3:d");
-    }
-
-    @Test
-    void lostReplicasThatKnowWhatTheyHadToBeCommittedStopAndKeepIt() {
-        recoverBehindTheOthers(true);
-        cluster.await(() -> cluster.replica(leader).failure() != null);
-        assertThat(cluster.replica(leader).log().logEndOffset()).isEqualTo(3);
-        assertThat(cluster.records(survivor)).containsExactly("0:a", "1:b", "2:c", "3:d");
     }
 
     /** The others acknowledge a record that the survivor lacks, are lost, and come back when the survivor has gone on. */

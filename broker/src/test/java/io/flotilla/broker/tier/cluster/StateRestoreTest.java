@@ -76,6 +76,7 @@ final class StateRestoreTest {
                     DISKS_STATE,
                     VOTERS,
                     ASSIGNMENT,
+                    RECOVERY,
                     PIN,
                     REBALANCE -> List.of();
             // A link needs the brokers' properties, and must not start by itself.

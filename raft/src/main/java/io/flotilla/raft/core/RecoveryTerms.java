@@ -1,0 +1,39 @@
+package io.flotilla.raft.core;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A {@linkplain RaftCore#forceSoleVoter forced recovery} leaves a gap in a group's terms, by which replicas tell the history that it
+ * gave up from the one that it began. In a group that was recovered before, 500 elections look like another gap, so whatever follows
+ * from a gap must be safe without a recovery too.
+ */
+@NullMarked
+public final class RecoveryTerms {
+    /** Elections alone never reach this term. */
+    private static final int MIN_TERM = 100_000_000;
+
+    /** A recovery skips at least this many terms. The lost voters may have used up to half of them. */
+    static final int SKIPPED = 1_000;
+
+    /** The time since 1970 in this unit grows faster than a group's terms, and fits a term until 2106. */
+    private static final long TERM_MS = 2_000;
+
+    private RecoveryTerms() {}
+
+    /**
+     * The term for a recovery. It follows the clock, because the survivor may not know the highest term that brokers and clients
+     * remember.
+     *
+     * @param nowMs milliseconds since the epoch
+     */
+    public static int next(int currentTerm, long nowMs) {
+        int time = (int) (nowMs / TERM_MS);
+        // A clock that was never set starts in 1970.
+        return Math.max(currentTerm + SKIPPED, time < MIN_TERM ? MIN_TERM + time : time);
+    }
+
+    /** Whether a recovery lies between two terms of a group. */
+    public static boolean isRecoveryBetween(int earlier, int later) {
+        return later >= MIN_TERM && later - earlier >= SKIPPED / 2;
+    }
+}

@@ -1,0 +1,94 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.check.Partition;
+import io.flotilla.sim.workloads.ConfigRequests;
+import io.flotilla.sim.workloads.PlainRequests;
+import io.flotilla.sim.world.SimClient;
+import io.flotilla.sim.world.Variant;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import io.flotilla.wire.message.ProduceResponse;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Whole brokers after a forced recovery. {@code -Dflotilla.sim.recoveries=COUNT} plays more seeds of each loss. */
+class ForcedRecoveryTest {
+    private static final int SEEDS = Integer.getInteger("flotilla.sim.recoveries", 1);
+
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    @ParameterizedTest
+    @EnumSource
+    void oldReplicasKeepTheirRecordsAsideAndRejoin(RecoverySimulation.Loss loss) {
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            SimResult result = RecoverySimulation.run(Seeds.options(seed), Variant.RIGHT, loss);
+            assertThat(result.failure()).as("seed %d", seed).isNull();
+            assertThat(result.acknowledged()).isPositive();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED", "CUT_OFF"})
+    void oldReplicasThatKeepVotingAreCaught(RecoverySimulation.Loss loss) {
+        Variant wrong = WrongVariant.OLD_REPLICAS_VOTE_AFTER_RECOVERY.variant;
+        assertThat(RecoverySimulation.run(Seeds.options(1), wrong, loss).failure())
+                .hasMessageContaining("leads the history that a recovery gave up");
+    }
+
+    @Test
+    void anOutdatedRetentionDeletesNothingUntilTheOperatorAgrees() {
+        CalmCluster cluster =
+                new CalmCluster(Map.of("log.retention.ms", "15000", "log.retention.check.interval.ms", "100"));
+        cluster.start(3);
+        cluster.createTopic("kept", 3);
+        cluster.runUntil(() -> cluster.leaderOf("kept-0") == 3);
+        PartitionId id = new PartitionId(cluster.image(3).topic("kept").id(), 0);
+        SimClient producer = new SimClient("producer", "10.0.1.9", cluster.world, cluster.network);
+        cluster.ask(
+                PlainRequests.produce(producer, id.topicId(), new Partition("kept", 0), 1, 1_000),
+                ProduceResponse.class,
+                answer -> (short) 0);
+        cluster.broker(3).kill();
+        cluster.run(3_000);
+        configure(cluster, 1, ConfigRequests.topic("kept", Map.of("retention.ms", "-1")));
+        cluster.broker(1).kill();
+        cluster.broker(2).kill();
+        cluster.broker(3).start();
+        cluster.run(20_000);
+
+        Replica metadata = cluster.broker(3).broker().replicas().metadata();
+        var force = new ForceReplicaRequest(
+                metadata.id().topicId(), 0, metadata.term(), metadata.log().lastIndex());
+        assertThat(cluster.ask(force, ForceReplicaResponse.class, ForceReplicaResponse::errorCode))
+                .isEqualTo(ErrorCode.NONE);
+        cluster.run(20_000);
+        Replica kept = cluster.broker(3).broker().replicas().get(id);
+        assertThat(kept.logStartOffset()).isZero();
+
+        configure(cluster, 3, ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
+        cluster.runUntil(() -> kept.logStartOffset() == 1);
+        cluster.broker(3).kill();
+        cluster.broker(3).start();
+        cluster.run(5_000);
+        assertThat(cluster.image(3).clusterConfigs()).containsEntry("log.cleanup.paused", "false");
+    }
+
+    private static void configure(CalmCluster cluster, int broker, IncrementalAlterConfigsRequest request) {
+        short error = cluster.await(
+                cluster.call(broker, request, 1, IncrementalAlterConfigsResponse.class, answer -> answer.responses()
+                        .get(0)
+                        .errorCode()));
+        assertThat(error).isZero();
+    }
+}
