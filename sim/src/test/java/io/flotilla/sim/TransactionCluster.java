@@ -28,6 +28,8 @@ import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.Trace;
 import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
+import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
@@ -90,6 +92,16 @@ final class TransactionCluster {
         assertThat(ErrorCode.of(response.topics().get(0).errorCode())).isEqualTo(ErrorCode.NONE);
         settle();
         return new Partition(topic, 0);
+    }
+
+    /** Starts to move a partition to these brokers. */
+    void reassign(Partition partition, List<Integer> replicas) {
+        var target = new AlterPartitionReassignmentsRequest.Partition(partition.number(), replicas);
+        var move = AlterPartitionReassignmentsRequest.builder()
+                .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(partition.topic(), List.of(target))))
+                .build();
+        var response = call(leaderOf(COORDINATOR), move, AlterPartitionReassignmentsResponse.class);
+        assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.NONE);
     }
 
     /** Returns the brokers that have a replica of a partition, given as {@code topic-N}. */

@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
 import io.flotilla.check.Violation;
 import io.flotilla.check.Violation.Kind;
@@ -9,6 +10,7 @@ import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Status;
 import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.Variant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -92,6 +94,35 @@ enum TransactionScenario {
             cluster.abort();
             commitMany(cluster, partition, 12, 400);
             follower.start();
+        }
+    },
+
+    /** A new replica copies a transaction's records. It is no member while the others purge the abort marker, and then is added again. */
+    PARTIAL_COPY_MISSES_AN_ABORT_MARKER(WrongVariant.STALE_LOG_REJOINS, Kind.ABORTED_READ, 3) {
+        @Override
+        void play(TransactionCluster cluster) {
+            List<Integer> leaders =
+                    List.of(cluster.leaderOf("__cluster_metadata-0"), cluster.leaderOf(TransactionCluster.COORDINATOR));
+            SimBroker learner = cluster.brokers.broker(othersThan(leaders, 3).get(0));
+            List<Integer> voters = othersThan(List.of(learner.id()), 3);
+            // The distance keeps the learner's admission from following its copy at once.
+            voters.forEach(
+                    id -> cluster.network.setLink(SimBroker.host(id), learner.host(), 20 * SimWorld.MILLIS, 1L << 30));
+            Partition partition = cluster.create(KeyedRecords.TRANSACTIONAL_TOPIC, voters);
+            cluster.write(partition);
+            cluster.reassign(partition, List.of(1, 2, 3));
+            cluster.runUntil(() -> {
+                Replica copy = TransactionCluster.replica(learner, partition.toString());
+                return copy != null
+                        && copy.logEndOffset() > 0
+                        && copy.log().durableIndex() == copy.log().lastIndex();
+            });
+            learner.kill();
+            cluster.reassign(partition, voters);
+            cluster.abort();
+            commitMany(cluster, partition, 12, 400);
+            cluster.reassign(partition, List.of(1, 2, 3));
+            learner.start();
         }
     };
 

@@ -77,6 +77,10 @@ enum WrongVariant {
             BACKOFF_FORGOTTEN_AT_FAILOVER,
             SEQUENCES_NOT_CHECKED,
             STABLE_OFFSET_AHEAD,
+            PRODUCERS_KEPT_AT_PROMOTION,
+            TRUNCATION_FOLLOWED,
+            UNBOUNDED_FLUSH_ROUND,
+            UNBOUNDED_FOLLOWER,
             ABORTED_RANGES_MISSING_FROM_SNAPSHOT);
 
     final Variant variant;
@@ -88,9 +92,25 @@ enum WrongVariant {
 
     /** The kind of seed that can catch it. */
     SimOptions options(long seed) {
-        return this == PRODUCERS_KEPT_AT_PROMOTION || this == TRUNCATION_FOLLOWED
-                ? Seeds.mirrorOptions(seed)
-                : Seeds.options(seed);
+        return switch (this) {
+            case PRODUCERS_KEPT_AT_PROMOTION, TRUNCATION_FOLLOWED -> Seeds.mirrorOptions(seed);
+            default -> Seeds.options(seed);
+        };
+    }
+
+    boolean canShowIn(long seed) {
+        return WorkloadMix.isSlow(seed) || (this != UNBOUNDED_FLUSH_ROUND && this != UNBOUNDED_FOLLOWER);
+    }
+
+    /** A part of the message with which a seed must fail; empty if any failure counts. */
+    String finding() {
+        return switch (this) {
+            case PRODUCERS_KEPT_AT_PROMOTION -> "refuses sequence 0 of standby-writer";
+            case TRUNCATION_FOLLOWED -> "before and after a truncation";
+            case UNBOUNDED_FLUSH_ROUND -> "for a working disk";
+            case UNBOUNDED_FOLLOWER -> "unwritten bytes";
+            default -> "";
+        };
     }
 
     WrongVariant(SafetyRules raft) {

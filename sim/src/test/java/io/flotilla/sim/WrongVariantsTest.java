@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.check.Violation;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer;
 import io.flotilla.sim.world.SimulationFailure;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -13,7 +14,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -53,41 +53,25 @@ class WrongVariantsTest {
                 .hasMessageContaining(scenario.finding);
     }
 
-    /** A change in timing may need other seeds; {@code -Dflotilla.sim.variants=NAME} finds one. */
-    @ParameterizedTest
-    @CsvSource({
-        "PRODUCERS_KEPT_AT_PROMOTION, 1, refuses sequence 0 of standby-writer",
-        "TRUNCATION_FOLLOWED, 28, before and after a truncation",
-        "STALE_LOG_REJOINS, 377, RESURRECTED"
-    })
-    void isCaughtByAKnownSeed(WrongVariant wrong, long seed, String finding) {
-        assertThat(Simulation.run(wrong.options(seed), wrong.variant).failure()).hasMessageContaining(finding);
-        assertThat(Simulation.run(wrong.options(seed)).failure()).isNull();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"UNBOUNDED_FLUSH_ROUND, for a working disk", "UNBOUNDED_FOLLOWER, unwritten bytes"})
-    void isCaughtOnSlowHardware(WrongVariant wrong, String finding) {
-        SimResult caught = LongStream.rangeClosed(1, MOST_SEEDS)
-                .filter(WorkloadMix::isSlow)
-                .mapToObj(seed -> Simulation.run(wrong.options(seed), wrong.variant))
-                .filter(result -> Seeds.report(result).contains(finding))
-                .findFirst()
-                .orElseThrow();
-        assertThat(Simulation.run(caught.options()).failure()).isNull();
-    }
-
     @ParameterizedTest
     @MethodSource("variants")
-    void isCaught(WrongVariant wrong) {
-        SimResult caught = LongStream.rangeClosed(1, MOST_SEEDS)
+    void isCaught(WrongVariant wrong) throws IOException {
+        SimResult caught = LongStream.concat(
+                        LongStream.of(VariantSeeds.of(wrong)), LongStream.rangeClosed(1, MOST_SEEDS))
+                .distinct()
+                .filter(wrong::canShowIn)
                 .mapToObj(seed -> Simulation.run(wrong.options(seed), wrong.variant))
-                .filter(result -> !result.passed())
+                .filter(result ->
+                        !result.passed() && result.failure().getMessage().contains(wrong.finding()))
                 // What a right broker does not pass either has caught nothing.
                 .filter(result -> Simulation.run(result.options()).passed())
                 .findFirst()
                 .orElse(null);
+
         assertThat(caught).as("%s in %d seeds", wrong, MOST_SEEDS).isNotNull();
+        if (Boolean.getBoolean("flotilla.sim.write")) {
+            VariantSeeds.store(wrong, caught.options().seed());
+        }
         if (!ASKED_FOR.isEmpty()) {
             System.out.printf(
                     "| %s | %d | %s |%n",
