@@ -7,7 +7,9 @@ request
   partition     int32
   firstIndex    int64      # the first batch wanted begins with this entry
   maxBytes      int32      # no more than this, but at least one batch
+  uncommitted   bool tag 0 # later entries are wanted too: the sender checks that they match its log
 
 response
   errorCode     int16      # OFFSET_OUT_OF_RANGE: not there, or not known there to be committed
   records       records?
+  committedIndex int64 = -1 tag 0   # later entries may be of another history; -1 from a broker that sends only committed ones

@@ -37,7 +37,8 @@ public final class ReplicaComponent implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         return List.of(
-                new ReadCommittedHandler(replicas),
+                new ReadCommittedHandler(
+                        replicas, parts.environment().scheduler().blocking()),
                 new RangeChecksumHandler(
                         replicas, parts.environment().scheduler().blocking()),
                 new DescribeReplicasHandler(

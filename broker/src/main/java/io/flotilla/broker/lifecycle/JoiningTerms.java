@@ -56,11 +56,12 @@ record JoiningTerms(
      * What is done about entries that its log has lost.
      *
      * @param isShared whether the log itself knows of others
+     * @param withPeers the result if other replicas exist
      */
-    Losses losses(boolean isShared) {
+    Losses losses(boolean isShared, Losses withPeers) {
         if (acceptsLosses) {
             return Losses.ACCEPTED;
         }
-        return alone && !isShared ? Losses.REFUSED : Losses.FETCHED;
+        return alone && !isShared ? Losses.REFUSED : withPeers;
     }
 }

@@ -8,22 +8,27 @@ import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.model.DamagedSpot;
 import io.flotilla.log.model.LogId;
+import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.RepairResult;
+import io.flotilla.log.recovery.LogMatch;
+import io.flotilla.log.recovery.UnopenedLog;
 import io.flotilla.wire.message.RangeChecksumResponse;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a log that may be damaged where it must be read to be opened: repairs it with committed entries of other replicas,
+ * Opens a log that may be damaged where it must be read to be opened: repairs it with matching entries of other replicas,
  * for as long as it takes and the log is wanted, and likewise waits for room on a full disk, for files that can be opened, and for memory.
  * Where others have compacted the log, what they hold does not fit in: then the log is set aside and begun anew. Used once. Blocking
  * work runs in the background, the rest on any thread, one step at a time.
@@ -31,30 +36,42 @@ import org.slf4j.LoggerFactory;
 final class RepairBeforeOpening {
     private static final Logger LOG = LoggerFactory.getLogger(RepairBeforeOpening.class);
     private static final long RETRY_MS = 1_000;
+    /** How long corruption above the commit mark waits for peers that start later, before recovery truncates the log there. */
+    private static final long MAX_DEFERRAL_MS = 30_000;
     /** With fewer, the group could not elect a leader without this replica. */
     private static final int LEAST_OTHERS = 2;
 
     private final LogId logId;
     private final PartitionId id;
     private final LogDirectory directory;
-    private final Supplier<OpenResult> open;
+    private final Function<Losses, OpenResult> open;
+    private final Map<PartitionId, UnopenedLog> served;
     private final PeerCopies peers;
     private final Executor blocking;
     private final EventLoop loop;
     private final OpeningOwner owner;
     private final CompletableFuture<OpenResult.Opened> opened = new CompletableFuture<>();
+    /** The brokers that answered in this round, but could not repair the spot. */
+    private final Set<Integer> unhelpful = new HashSet<>();
+    /** Null until the log turns out to be corrupt. */
+    private UnopenedLog log;
+
+    private Losses losses = Losses.DEFERRED;
+    private volatile boolean isOverdue;
     private boolean isWaiting;
     /** What another replica holds did not fit in. */
     private boolean isMisfit;
 
     /**
-     * @param open opens the log; blocks
+     * @param open opens the log, given what a replica with peers does about losses; blocks
+     * @param served holds the log while it waits, for the repairs of its peers
      * @param owner asked whether to go on, and told what is wrong each time something is
      */
     RepairBeforeOpening(
             LogId logId,
             LogDirectory directory,
-            Supplier<OpenResult> open,
+            Function<Losses, OpenResult> open,
+            Map<PartitionId, UnopenedLog> served,
             PeerCopies peers,
             Executor blocking,
             EventLoop loop,
@@ -63,6 +80,7 @@ final class RepairBeforeOpening {
         this.id = new PartitionId(logId.topicId(), logId.partition());
         this.directory = directory;
         this.open = open;
+        this.served = served;
         this.peers = peers;
         this.blocking = blocking;
         this.loop = loop;
@@ -72,7 +90,7 @@ final class RepairBeforeOpening {
     /** Fails with {@link ReplicaOpener.DamagedException} when it is not wanted any more or cannot be repaired. */
     CompletableFuture<OpenResult.Opened> run() {
         blocking.execute(this::attempt);
-        return opened;
+        return opened.whenComplete((result, failure) -> served.remove(id, log));
     }
 
     private void attempt() {
@@ -83,7 +101,7 @@ final class RepairBeforeOpening {
         }
         OpenResult result;
         try {
-            result = open.get();
+            result = open.apply(losses);
         } catch (RuntimeException e) {
             if (e.getCause() instanceof ShortageException shortage) {
                 await(shortage, this::attempt);
@@ -110,7 +128,16 @@ final class RepairBeforeOpening {
         }
         peers.damageFound();
         LOG.error("{} is corrupt, and opens once it is repaired from other replicas: {}", logId.directoryName(), what);
-        fill(damaged.spot(), peers.others(), 0);
+        if (!damaged.spot().isCommitted()) {
+            loop.schedule(() -> isOverdue = true, MAX_DEFERRAL_MS);
+        }
+        again(damaged.spot());
+    }
+
+    private List<Integer> members() {
+        return id.equals(PartitionId.METADATA)
+                ? peers.others()
+                : owner.replicas().stream().filter(peers::isOther).toList();
     }
 
     /** Whether this is known to be the only replica, so that nobody can help. */
@@ -138,14 +165,21 @@ final class RepairBeforeOpening {
 
     private void fill(DamagedSpot spot, List<Integer> brokers, int next) {
         if (next == brokers.size()) {
-            considerBeginningAnew(spot);
+            if (spot.isCommitted()) {
+                considerBeginningAnew(spot);
+            } else if (isOverdue || unhelpful.containsAll(members())) {
+                losses = Losses.FETCHED;
+                attempt();
+            } else {
+                later(spot);
+            }
             return;
         }
         peers.read(brokers.get(next), id, spot.index())
                 .whenCompleteAsync(
-                        (batches, failure) -> {
+                        (entries, failure) -> {
                             if (failure == null) {
-                                put(spot, batches, brokers, next);
+                                put(spot, entries, brokers, next);
                             } else {
                                 fill(spot, brokers, next + 1);
                             }
@@ -160,9 +194,7 @@ final class RepairBeforeOpening {
      * majority without it.
      */
     private void considerBeginningAnew(DamagedSpot spot) {
-        List<Integer> members = id.equals(PartitionId.METADATA)
-                ? peers.others()
-                : owner.replicas().stream().filter(peers::isOther).toList();
+        List<Integer> members = members();
         if (members.size() < LEAST_OTHERS || directory.journal() == null) {
             later(spot);
             return;
@@ -223,20 +255,46 @@ final class RepairBeforeOpening {
     }
 
     private void again(DamagedSpot spot) {
-        isMisfit = false;
-        if (owner.wants()) {
-            fill(spot, peers.others(), 0);
-        } else {
+        if (!owner.wants()) {
             opened.completeExceptionally(new ReplicaOpener.DamagedException("not repaired at index " + spot.index()));
+            return;
+        }
+        isMisfit = false;
+        unhelpful.clear();
+        try {
+            if (log == null) {
+                log = new UnopenedLog(
+                        directory.files(), directory.path().resolve(logId.directoryName()), spot.lastIndex());
+                served.put(id, log);
+            }
+            fill(spot, peers.others(), 0);
+        } catch (ShortageException | OutOfMemoryError e) {
+            await(e, () -> again(spot));
+        } catch (IOException e) {
+            opened.completeExceptionally(new UncheckedIOException(e));
         }
     }
 
-    private void put(DamagedSpot spot, ByteBuf batches, List<Integer> brokers, int next) {
+    private RepairResult patch(DamagedSpot spot, PeerCopies.Entries entries) throws IOException {
+        LogMatch match = log.match(spot, entries.batches(), entries.committedIndex());
+        if (match.bytes() == 0) {
+            return new RepairResult.Refused("its copy of index " + spot.index() + " may be of another history");
+        }
+        DamagedSpot proven = match.lastIndex() > spot.lastIndex() ? spot.upTo(Long.MAX_VALUE) : spot;
+        // Of two replicas, each has all committed entries, and neither could readmit the other.
+        boolean peersMayLag = owner.replicas().size() != 2;
+        return directory.logs().repair(logId, proven, entries.batches().readSlice(match.bytes()), peersMayLag);
+    }
+
+    private void put(DamagedSpot spot, PeerCopies.Entries entries, List<Integer> brokers, int next) {
+        if (!entries.batches().isReadable()) {
+            unhelpful.add(brokers.get(next));
+            fill(spot, brokers, next + 1);
+            return;
+        }
         RepairResult result;
         try {
-            // Of two replicas, each has all committed entries, and neither could readmit the other.
-            boolean peersMayLag = owner.replicas().size() != 2;
-            result = directory.logs().repair(logId, spot, batches, peersMayLag);
+            result = patch(spot, entries);
         } catch (ShortageException | OutOfMemoryError e) {
             await(e, () -> again(spot));
             return;
@@ -244,11 +302,13 @@ final class RepairBeforeOpening {
             opened.completeExceptionally(new UncheckedIOException(e));
             return;
         } finally {
-            batches.release();
+            entries.batches().release();
         }
-        if (result instanceof RepairResult.Continued continued) {
-            fill(continued.next(), brokers, next);
-        } else if (result instanceof RepairResult.Repaired) {
+        if (result instanceof RepairResult.Continued continued
+                && continued.next().index() <= spot.lastIndex()) {
+            unhelpful.clear();
+            fill(continued.next().upTo(spot.lastIndex()), brokers, next);
+        } else if (!(result instanceof RepairResult.Refused)) {
             LOG.warn(
                     "{}: repaired from byte {} on with the copy of broker {}",
                     logId.directoryName(),
@@ -258,7 +318,8 @@ final class RepairBeforeOpening {
             attempt();
         } else {
             LOG.warn("{}: repair from broker {} failed: {}", logId.directoryName(), brokers.get(next), result);
-            isMisfit = true;
+            isMisfit |= spot.index() <= entries.committedIndex();
+            unhelpful.add(brokers.get(next));
             fill(spot, brokers, next + 1);
         }
     }

@@ -23,6 +23,7 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.Remains;
+import io.flotilla.log.recovery.UnopenedLog;
 import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.raft.core.ConfigurationAt;
 import io.flotilla.raft.core.DurableState;
@@ -77,6 +78,7 @@ public final class ReplicaOpener {
     private final long leaseMs;
     private final int directoryCount;
     private final Map<Path, IntakeBudget> intakeBudgets = new ConcurrentHashMap<>();
+    private final Map<PartitionId, UnopenedLog> unopened = new ConcurrentHashMap<>();
     private final Shards shards;
     private final Environment environment;
     private final Assignments assignments;
@@ -132,6 +134,10 @@ public final class ReplicaOpener {
         return assignments;
     }
 
+    UnopenedLog unopened(PartitionId id) {
+        return unopened.get(id);
+    }
+
     /** How far opening has come. */
     OpeningProgress progress() {
         return progress;
@@ -162,7 +168,8 @@ public final class ReplicaOpener {
                 .thenCompose(initial -> new RepairBeforeOpening(
                                 logId,
                                 directory,
-                                () -> openLog(logId, directory, initial, config),
+                                withPeers -> openLog(logId, directory, initial, config, withPeers),
+                                unopened,
                                 peers,
                                 blocking,
                                 shard.loop(),
@@ -205,10 +212,11 @@ public final class ReplicaOpener {
                 TAIL_CACHE_BYTES);
     }
 
-    private OpenResult openLog(LogId logId, LogDirectory directory, JoiningTerms terms, TopicConfig config) {
+    private OpenResult openLog(
+            LogId logId, LogDirectory directory, JoiningTerms terms, TopicConfig config, Losses withPeers) {
         try {
             boolean isMetadata = logId.equals(LogDirectories.METADATA);
-            Losses losses = terms.losses(isMetadata && directory.logs().isShared(logId));
+            Losses losses = terms.losses(isMetadata && directory.logs().isShared(logId), withPeers);
             if (isMetadata && losses == Losses.ACCEPTED && directory.logs().contains(logId)) {
                 directory.logs().setAside(logId, "the cluster metadata is re-created");
             }

@@ -16,6 +16,7 @@ import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Remains;
+import io.flotilla.log.recovery.UnopenedLog;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +116,11 @@ public final class Replicas {
     /** What a replica would go on with that is damaged ({@link #openWithLosses}), or null. Any thread. */
     public Remains remains(PartitionId id) {
         return obstacles.remains(id);
+    }
+
+    /** The log of a replica that waits for a repair before it opens, or null. Any thread. */
+    public UnopenedLog unopened(PartitionId id) {
+        return opener.unopened(id);
     }
 
     /** Has every partition led here let go of what its retention no longer asks for. Any thread. */

@@ -10,6 +10,7 @@ import io.flotilla.wire.message.RangeChecksumResponse;
 import io.flotilla.wire.message.ReadCommittedRequest;
 import io.flotilla.wire.message.ReadCommittedResponse;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -60,21 +61,33 @@ public final class PeerCopies {
                 .toList();
     }
 
-    /** Committed entries from an index on: at least one whole batch. The receiver releases them. */
-    public CompletableFuture<ByteBuf> read(int broker, PartitionId partition, long firstIndex) {
+    /**
+     * A peer's entries.
+     *
+     * @param batches empty if the peer's open log lacks the index; the receiver releases them
+     * @param committedIndex later entries may be of another history
+     */
+    public record Entries(ByteBuf batches, long committedIndex) {}
+
+    /** Reads whole batches from an index on, also from a log that is corrupt elsewhere. */
+    public CompletableFuture<Entries> read(int broker, PartitionId partition, long firstIndex) {
         ReadCommittedRequest request = ReadCommittedRequest.builder()
                 .topicId(partition.topicId())
                 .partition(partition.partition())
                 .firstIndex(firstIndex)
                 .maxBytes(READ_BYTES)
+                .uncommitted(true)
                 .build();
         return peers.<ReadCommittedResponse>call(broker, ApiKey.READ_COMMITTED, (short) 0, request, READ_TIMEOUT_MS)
                 .thenApply(response -> {
                     ErrorCode error = ErrorCode.of(response.errorCode());
-                    if (error != ErrorCode.NONE || response.records() == null) {
+                    if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
+                        return new Entries(Unpooled.EMPTY_BUFFER, 0);
+                    } else if (error != ErrorCode.NONE || response.records() == null) {
                         throw new IllegalStateException("broker " + broker + " answers " + error);
                     }
-                    return response.records().retain();
+                    long committed = response.committedIndex();
+                    return new Entries(response.records().retain(), committed < 0 ? Long.MAX_VALUE : committed);
                 });
     }
 

@@ -118,9 +118,10 @@ final class ReplicaRepair {
         int member = members.get(next);
         peers.read(member, replica.id(), spot.index())
                 .whenCompleteAsync(
-                        (batches, failure) -> {
-                            if (failure == null) {
-                                put(damage, spot, batches, members, next);
+                        (entries, failure) -> {
+                            if (failure == null && entries.batches().isReadable()) {
+                                // An open log knows each entry's term, so it refuses those of another history.
+                                put(damage, spot, entries.batches(), members, next);
                             } else {
                                 fill(damage, spot, members, next + 1);
                             }

@@ -256,7 +256,7 @@ public final class TestBroker {
         links.serve(
                 id,
                 request -> request instanceof ReadCommittedRequest read
-                        ? new ReadCommittedHandler(replicas).handle(null, read)
+                        ? new ReadCommittedHandler(replicas, disk).handle(null, read)
                         : new RangeChecksumHandler(replicas, disk).handle(null, (RangeChecksumRequest) request));
         moves = new ReplicaMoves(replicas, loop, disk, loop, () -> moveRate);
         shards.start();

@@ -11,4 +11,14 @@ package io.flotilla.log.model;
  * @param term term of the entry before it: that batch's is this or a later one
  * @param lastIndex index up to which the log is known to be committed, and was durable, here
  */
-public record DamagedSpot(long segment, long position, long end, long index, long offset, int term, long lastIndex) {}
+public record DamagedSpot(long segment, long position, long end, long index, long offset, int term, long lastIndex) {
+    /** Whether this log knows that the first corrupt entry is committed. */
+    public boolean isCommitted() {
+        return index <= lastIndex;
+    }
+
+    /** Returns the same spot with another limit for its repair. */
+    public DamagedSpot upTo(long limitIndex) {
+        return new DamagedSpot(segment, position, end, index, offset, term, limitIndex);
+    }
+}

@@ -6,6 +6,8 @@ public enum Losses {
     REFUSED,
     /** Others have them: those that are not known to be committed are cut, and fetched again. */
     FETCHED,
+    /** Like {@link #FETCHED}, but corruption that intact records follow is left for a repair: no other replica may have those intact. */
+    DEFERRED,
     /** Somebody has said that the log is to go on without them, and without what comes after them. */
     ACCEPTED
 }

@@ -3,6 +3,7 @@ package io.flotilla.log.recovery;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.log.inspect.LogEnd;
 import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedSpot;
@@ -179,6 +180,12 @@ public final class Recovery {
                     || evidence == LossEvidence.AMBIGUOUS_TAIL && scan.hasFlippedBit();
             if (isDamage && losses == Losses.REFUSED) {
                 return damagedHere(reason, null);
+            }
+            if (isDamage
+                    && losses == Losses.DEFERRED
+                    && badBatch != null
+                    && LogEnd.offset(files, directory) > state.endOffset()) {
+                return damagedHere(reason, spotHere(file.size()));
             }
             try {
                 if (evidence != null) {

@@ -10,20 +10,26 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.recovery.UnopenedLog;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ReadCommittedRequest;
 import io.flotilla.wire.message.ReadCommittedResponse;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** ReadCommitted (32030), private to brokers: gives another replica what it lost, whatever this one's role. */
 public final class ReadCommittedHandler implements Handler<ReadCommittedRequest, ReadCommittedResponse> {
     private static final int MOST_BYTES = 4 << 20;
 
     private final Replicas replicas;
+    private final Executor blocking;
 
-    public ReadCommittedHandler(Replicas replicas) {
+    public ReadCommittedHandler(Replicas replicas, Executor blocking) {
         this.replicas = replicas;
+        this.blocking = blocking;
     }
 
     @Override
@@ -38,22 +44,51 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
 
     @Override
     public CompletableFuture<ReadCommittedResponse> handle(RequestContext context, ReadCommittedRequest request) {
-        Replica replica = replicas.get(new PartitionId(request.topicId(), request.partition()));
+        PartitionId id = new PartitionId(request.topicId(), request.partition());
+        int maxBytes = Math.min(request.maxBytes(), MOST_BYTES);
+        UnopenedLog unopened = replicas.unopened(id);
+        if (unopened != null && request.uncommitted()) {
+            return CompletableFuture.supplyAsync(
+                    () -> readUnopened(id, unopened, request.firstIndex(), maxBytes), blocking);
+        }
+        Replica replica = replicas.get(id);
         if (replica == null || !replica.isServing()) {
             return CompletableFuture.completedFuture(error(ErrorCode.NOT_LEADER_OR_FOLLOWER));
         }
-        int maxBytes = Math.min(request.maxBytes(), MOST_BYTES);
-        return PartitionCalls.ask(replica, () -> read(replica.log(), request.firstIndex(), maxBytes))
-                .thenApply(result -> answer(replica, result));
+        return PartitionCalls.ask(replica, () -> {
+            PartitionLog log = replica.log();
+            long committed = log.committedIndex();
+            return read(log, request.firstIndex(), request.uncommitted() ? log.lastIndex() : committed, maxBytes)
+                    .thenApply(result -> answer(replica, result, committed));
+        });
+    }
+
+    private ReadCommittedResponse readUnopened(PartitionId id, UnopenedLog log, long firstIndex, int maxBytes) {
+        try {
+            ByteBuf batches = log.read(firstIndex, maxBytes);
+            // A log that opened meanwhile may have changed under the read.
+            return batches.isReadable() && replicas.unopened(id) == log
+                    ? entries(batches, log.committedIndex())
+                    : error(ErrorCode.KAFKA_STORAGE_ERROR);
+        } catch (IOException e) {
+            return error(ErrorCode.KAFKA_STORAGE_ERROR);
+        }
+    }
+
+    private static ReadCommittedResponse entries(ByteBuf batches, long committedIndex) {
+        return ReadCommittedResponse.builder()
+                .records(batches)
+                .committedIndex(committedIndex)
+                .build();
     }
 
     /** Where compaction has been there may be other bytes than the one who asks has to repair. */
-    private static CompletableFuture<ReadResult> read(PartitionLog log, long firstIndex, int maxBytes) {
+    private static CompletableFuture<ReadResult> read(PartitionLog log, long firstIndex, long lastIndex, int maxBytes) {
         // If this does not repair the other log, that is re-replicated, but only after this one has synced as much.
         log.sync();
         return firstIndex <= log.alteredIndex()
                 ? CompletableFuture.completedFuture(new ReadResult.OutOfRange())
-                : log.readEntries(firstIndex, log.committedIndex(), maxBytes).thenApply(result -> {
+                : log.readEntries(firstIndex, lastIndex, maxBytes).thenApply(result -> {
                     // A read that meets a swap starts again, on the compacted segment.
                     if (firstIndex <= log.alteredIndex() && result instanceof ReadResult.Batches batches) {
                         batches.bytes().release();
@@ -63,9 +98,9 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
                 });
     }
 
-    private static ReadCommittedResponse answer(Replica replica, ReadResult result) {
+    private static ReadCommittedResponse answer(Replica replica, ReadResult result, long committedIndex) {
         if (result instanceof ReadResult.Batches batches && batches.bytes().isReadable()) {
-            return ReadCommittedResponse.builder().records(batches.bytes()).build();
+            return entries(batches.bytes(), committedIndex);
         }
         if (result instanceof ReadResult.Damaged damaged) {
             replica.damaged(damaged.damage());

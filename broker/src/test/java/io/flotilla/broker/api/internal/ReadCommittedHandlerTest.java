@@ -55,7 +55,7 @@ class ReadCommittedHandlerTest {
                 .maxBytes(1 << 20)
                 .build();
         return new TestClient(cluster)
-                .start(new ReadCommittedHandler(cluster.broker(broker).replicas()), 0, request)
+                .start(new ReadCommittedHandler(cluster.broker(broker).replicas(), cluster.loop), 0, request)
                 .thenCompose(answer -> {
                     answers.add(answer);
                     return answer.errorCode() == 0 && answers.size() < MAX_READS
