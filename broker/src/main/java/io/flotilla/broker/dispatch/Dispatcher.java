@@ -1,5 +1,8 @@
 package io.flotilla.broker.dispatch;
 
+import org.jspecify.annotations.Nullable;
+import io.flotilla.broker.dispatch.steering.ConnectionSteering;
+import io.flotilla.broker.dispatch.steering.Steering;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -26,13 +29,14 @@ public final class Dispatcher {
     private final RequestLimits limits;
     private final ControllerForwarder forwarder;
     private final Quotas quotas;
+private final @Nullable Steering steering;
     private final Clock clock;
     private final RequestBudget budget;
     private final ResponseMemory responses;
     private final LargeRequests largeRequests;
     private final AtomicLong connections = new AtomicLong();
 
-    /** Creates a dispatcher without quotas. */
+    /** Creates a dispatcher without quotas and steering. */
     public Dispatcher(
             HandlerTable table,
             RequestLimits limits,
@@ -44,8 +48,7 @@ public final class Dispatcher {
                 table,
                 limits,
                 forwarder,
-                new Quotas(QuotaWindows.DEFAULT, clock, metrics),
-                largeRequestLoop,
+                new Quotas(QuotaWindows.DEFAULT, clock, metrics), null, largeRequestLoop,
                 clock,
                 metrics);
     }
@@ -54,11 +57,11 @@ public final class Dispatcher {
             HandlerTable table,
             RequestLimits limits,
             ControllerForwarder forwarder,
-            Quotas quotas,
-            EventLoop largeRequestLoop,
+            Quotas quotas, @Nullable Steering steering, EventLoop largeRequestLoop,
             Clock clock,
             Metrics metrics) {
         this.quotas = quotas;
+this.steering = steering;
         this.table = table;
         this.limits = limits;
         this.forwarder = forwarder;
@@ -128,7 +131,11 @@ public final class Dispatcher {
         return clock;
     }
 
-    long nextConnectionId() {
+    @Nullable ConnectionSteering newSteering(String listener) {
+return steering == null ? null : steering.newConnection(listener);
+}
+
+long nextConnectionId() {
         return connections.incrementAndGet();
     }
 

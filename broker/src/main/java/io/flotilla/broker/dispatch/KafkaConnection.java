@@ -1,5 +1,7 @@
 package io.flotilla.broker.dispatch;
 
+import org.jspecify.annotations.Nullable;
+import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.clients.ConnectedClient;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
@@ -37,11 +39,14 @@ final class KafkaConnection implements ConnectionHandler {
     /** A delayed response keeps its connection in memory, also after the client has left. */
     private static final int DELAYED_OVERHEAD_BYTES = 4 << 10;
 
-    private final Dispatcher dispatcher;
+    private static final Reply STEERED_AWAY = new Reply.Close("this broker starts, stops or reaches too few brokers; the client should ask another");
+
+private final Dispatcher dispatcher;
     private final RequestLimits limits;
     private final LogThrottle logThrottle;
     private final Throttle throttle;
-    private final boolean peer;
+    private final @Nullable ConnectionSteering steering;
+private final boolean peer;
     private final String listener;
     private final long id;
     private final Deque<Exchange> inFlight = new ArrayDeque<>();
@@ -81,7 +86,8 @@ final class KafkaConnection implements ConnectionHandler {
         this.logThrottle = dispatcher.table().logThrottle();
         this.throttle = new Throttle(dispatcher.quotas(), dispatcher.clock(), this::startWaiting);
 
-        this.peer = peer;
+        this.steering = peer ? null : dispatcher.newSteering(listener);
+this.peer = peer;
         this.principal = peer ? Principal.BROKER : Principal.ANONYMOUS;
         this.listener = listener;
         this.id = dispatcher.nextConnectionId();
@@ -288,7 +294,7 @@ final class KafkaConnection implements ConnectionHandler {
         } else {
             dispatcher
                     .answer(exchange.route(), context, request, body)
-                    .whenComplete((reply, failure) -> onLoop(() -> finish(exchange, reply, failure)));
+                    .whenComplete((reply, failure) -> onLoop(() -> finish(exchange, steer(exchange, context, reply), failure)));
         }
     }
 
@@ -298,7 +304,7 @@ final class KafkaConnection implements ConnectionHandler {
                 exchange,
                 context,
                 body,
-                reply -> throttle.answered(exchange, reply),
+                reply -> throttle.answered(exchange, steer(exchange, context, reply)),
                 nanos -> onLoop(() -> throttle.addWork(nanos)));
         dispatcher
                 .largeRequests()
@@ -312,7 +318,14 @@ final class KafkaConnection implements ConnectionHandler {
                 }));
     }
 
-    /** The one request whose version need not be known: the answer is how clients find out (KIP-511). */
+    private Reply steer(Exchange exchange, RequestContext context, Reply reply) {
+if (steering != null && reply instanceof Reply.Message own && ConnectionSteering.applies(exchange.route(), context.clientId())) {
+return steering.steer(own.message(), exchange.version(), exchange.arrivedNanos()).map(Reply::of).orElse(STEERED_AWAY);
+}
+return reply;
+}
+
+/** The one request whose version need not be known: the answer is how clients find out (KIP-511). */
     private void answerUnsupportedApiVersions(Route route, RequestHeader header, ByteBuf frame, int frameBytes) {
         long now = dispatcher.clock().nanoTime();
         Exchange exchange = new Exchange(route, (short) 0, header.correlationId(), frame, frameBytes, false, now);

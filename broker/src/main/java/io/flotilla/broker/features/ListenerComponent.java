@@ -1,5 +1,6 @@
 package io.flotilla.broker.features;
 
+import io.flotilla.broker.dispatch.steering.Steering;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerConfig;
@@ -34,7 +35,8 @@ public final class ListenerComponent implements Component {
     private final ListenerCertificates certificates;
     private final Authenticators authenticators;
     private final AddressTickets tickets;
-    private final Counter handshakeFailures;
+    private final Steering steering;
+private final Counter handshakeFailures;
     private volatile @Nullable BoundListeners listeners;
 
     public ListenerComponent(BrokerParts parts, Authenticators authenticators) {
@@ -43,7 +45,8 @@ public final class ListenerComponent implements Component {
         this.certificates = new ListenerCertificates(parts.config(), parts.environment());
         this.tickets = new AddressTickets(
                 parts.config().nodeId(), parts.peers(), parts.environment().random());
-        this.handshakeFailures =
+        this.steering = new Steering(parts.config().nodeId(), parts.incarnation(), parts.config().voters().keySet(), parts.view(), parts.fitness()::isInMinority);
+this.handshakeFailures =
                 parts.metrics().counter("flotilla_tls_handshake_failures", "TLS handshakes that failed on a listener");
         parts.metrics()
                 .gauge(
@@ -75,7 +78,7 @@ public final class ListenerComponent implements Component {
                 table,
                 RequestLimits.of(parts.memory()),
                 forwarder,
-                parts.quotas(),
+                parts.quotas(), parts.rules().serving().steersClients() ? steering : null,
                 environment.scheduler().largeRequestLoop(),
                 environment.clock(),
                 parts.metrics());
@@ -122,7 +125,8 @@ public final class ListenerComponent implements Component {
 
     @Override
     public CompletableFuture<Void> stop() {
-        certificates.stop();
+        steering.stop();
+certificates.stop();
         BoundListeners started = listeners;
         if (started != null) {
             started.close();

@@ -57,7 +57,12 @@ public class ServingRules {
         return true;
     }
 
-    /** Where share partitions write: an acknowledgement is answered once this store has committed it. */
+    /** A broker that starts, stops or is in a minority sends clients to the others. */
+public boolean steersClients() {
+return true;
+}
+
+/** Where share partitions write: an acknowledgement is answered once this store has committed it. */
     public ShareStateStore shareStore(ShareStateStore store) {
         return store;
     }

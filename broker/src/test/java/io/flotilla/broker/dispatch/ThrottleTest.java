@@ -79,8 +79,7 @@ class ThrottleTest {
                     test.metrics),
             RequestLimits.of(MemoryPlan.fixed(() -> 0)),
             null,
-            test.quotas,
-            loop,
+            test.quotas, null, loop,
             clock,
             test.metrics);
 

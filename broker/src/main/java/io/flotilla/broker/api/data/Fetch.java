@@ -22,7 +22,10 @@ import java.util.function.Consumer;
  * again. Partitions are read one after the other, so that the byte limit holds. Lives on the connection's loop.
  */
 final class Fetch {
-    private final EventLoop loop;
+    /** How often a long wait checks whether a replica has lost its leader. */
+private static final int LEADER_CHECK_MS = 1_000;
+
+private final EventLoop loop;
     private final Partitions partitions;
     private final List<FetchPart> parts = new ArrayList<>();
     private final NodeSet nearer;
@@ -86,7 +89,7 @@ final class Fetch {
                     limits.readCommitted()));
         }
         if (!timeUp) {
-            timer = loop.schedule(this::timeIsUp, limits.maxWaitMs());
+            startTimer(limits.maxWaitMs());
         }
     }
 
@@ -126,7 +129,20 @@ final class Fetch {
         return answers;
     }
 
-    private void timeIsUp() {
+    private void startTimer(int remainingMs) {
+timer = remainingMs <= LEADER_CHECK_MS ? loop.schedule(this::timeIsUp, remainingMs)
+ : loop.schedule(() -> checkLeaders(remainingMs - LEADER_CHECK_MS), LEADER_CHECK_MS);
+}
+
+private void checkLeaders(int remainingMs) {
+if (parts.stream().anyMatch(FetchPart::isLeaderless)) {
+timeIsUp();
+} else {
+startTimer(remainingMs);
+}
+}
+
+private void timeIsUp() {
         timeUp = true;
         if (waiting) {
             lookAgain();
@@ -260,9 +276,9 @@ final class Fetch {
         if (timer != null) {
             timer.cancel();
         }
-        if (timeUp) {
-            parts.forEach(FetchPart::timeIsUp);
-        }
+        for (int i = 0; i < parts.size(); i++) {
+parts.get(i).finish(timeUp);
+}
         done.complete(null);
     }
 }

@@ -107,18 +107,23 @@ final class FetchPart {
     }
 
     /**
-     * There was enough time for this replica to catch up. One that follows no living leader cannot know whether there is
-     * more to read, and must not keep a consumer that would find it elsewhere: OFFSET_NOT_AVAILABLE makes it ask who leads,
-     * and lets it keep its place.
+     * Ends the fetch. A replica without a leader serves what it has, and then must not keep a consumer that may find more elsewhere.
+     * NOT_LEADER_OR_FOLLOWER makes every client look for the leader; kafkajs only retries OFFSET_NOT_AVAILABLE.
+     *
+     * @param timeUp whether the replica has had all the time to catch up
      */
-    void timeIsUp() {
-        if (error == ErrorCode.NONE && !records.isReadable()) {
-            Replica replica = found.replica();
-            boolean lost = replica.leaderId() < 0 && !replica.isLeading();
-            if (behind || lost) {
-                error = ErrorCode.OFFSET_NOT_AVAILABLE;
-            }
+    void finish(boolean timeUp) {
+        if (isLeaderless() && !hasRecords()) {
+            error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+        } else if (error == ErrorCode.NONE && behind && timeUp) {
+            error = ErrorCode.OFFSET_NOT_AVAILABLE;
         }
+    }
+
+    /** Whether the replica works, but follows no live leader. */
+    boolean isLeaderless() {
+        Replica replica = found.replica();
+return error == ErrorCode.NONE && replica != null && replica.leaderId() < 0 && !replica.isLeading();
     }
 
     boolean hasRecords() {

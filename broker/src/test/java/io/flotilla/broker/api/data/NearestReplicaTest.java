@@ -211,7 +211,6 @@ class NearestReplicaTest {
 
     @Test
     void aFollowerThatDoesNotCatchUpSendsTheConsumerBack() {
-        cluster.cutOff(follower);
         CompletableFuture<FetchResponse> ahead = fetch(follower, request(follower, 2));
         assertThat(ahead).isNotDone();
         cluster.loop.advance(500);
@@ -220,7 +219,6 @@ class NearestReplicaTest {
 
     @Test
     void clientsTooOldForThatErrorAreSentBackByAnotherOne() {
-        cluster.cutOff(follower);
         FetchRequest request = request(follower, 2).rackId("").build();
         CompletableFuture<FetchResponse> ahead = client.ask(handler(follower, true), BEFORE_RACKS, request);
         cluster.loop.advance(500);
@@ -233,7 +231,7 @@ class NearestReplicaTest {
         cluster.await(() -> cluster.replica(follower).leaderId() < 0);
         CompletableFuture<FetchResponse> atTheEnd = fetch(follower, request(follower, 1));
         cluster.loop.advance(500);
-        assertError(only(atTheEnd), ErrorCode.OFFSET_NOT_AVAILABLE);
+        assertError(only(atTheEnd), ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertServed(only(fetch(follower, request(follower, 0))), "0:a");
     }
 
@@ -258,7 +256,7 @@ class NearestReplicaTest {
         assertThat(answer).isNotDone();
         CompletableFuture<FetchResponse> impatient = fetch(follower, request.maxWaitMs(500));
         cluster.loop.advance(500);
-        assertError(only(impatient), ErrorCode.OFFSET_NOT_AVAILABLE);
+        assertError(only(impatient), ErrorCode.NOT_LEADER_OR_FOLLOWER);
         cluster.reconnect(follower);
         cluster.await(answer::isDone);
         assertServed(only(answer), "0:a");
