@@ -3,6 +3,7 @@ package io.flotilla.sim;
 import io.flotilla.cli.ExtraCommand;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.sim.faults.Fault;
+import io.flotilla.sim.faults.UnhealedFault;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Collections;
@@ -76,6 +77,12 @@ public final class SimCommand implements ExtraCommand {
     @Option(names = "--mirror", description = "Run two clusters, of which one mirrors the other and takes over.")
     private boolean mirror;
 
+    @Option(
+            names = "--unhealed",
+            description =
+                    "In every seed, leave one fault unhealed until the clients have finished (default: in one seed of four).")
+    private boolean unhealed;
+
     @Option(names = "--trace", description = "Show what happened, even if the seed passes.")
     private boolean trace;
 
@@ -140,8 +147,17 @@ public final class SimCommand implements ExtraCommand {
             throw new ParameterException(
                     spec.commandLine(), "--minutes " + minutes + ": must be above 0, at most 1440");
         }
+        if (unhealed && mirror) {
+            throw new ParameterException(
+                    spec.commandLine(), "--unhealed does not work with --mirror; remove one of them");
+        }
+        if (unhealed && UnhealedFault.among(faults()).isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--unhealed needs one of these in --faults: kill, restart, power, pause, partition, one-way, hanging-disk");
+        }
         int seconds = (int) Math.max(1, Math.round(minutes * 60));
-        return new SimOptions(seed, brokers, faults(), seconds, false, mirror);
+        return new SimOptions(seed, brokers, faults(), seconds, false, mirror, unhealed);
     }
 
     private Set<Fault> faults() {

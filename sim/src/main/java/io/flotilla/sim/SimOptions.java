@@ -13,14 +13,16 @@ import java.util.stream.Collectors;
  * @param seconds virtual time during which faults happen
  * @param readable whether to keep a trace in words
  * @param mirrors whether a second cluster mirrors the first
+ * @param unhealed whether every seed leaves a fault unhealed, and not only some
  */
-record SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolean readable, boolean mirrors) {
+record SimOptions(
+        long seed, int brokers, Set<Fault> faults, int seconds, boolean readable, boolean mirrors, boolean unhealed) {
     SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolean readable) {
-        this(seed, brokers, faults, seconds, readable, false);
+        this(seed, brokers, faults, seconds, readable, false, false);
     }
 
     SimOptions withSeed(long other) {
-        return new SimOptions(other, brokers, faults, seconds, readable, mirrors);
+        return new SimOptions(other, brokers, faults, seconds, readable, mirrors, unhealed);
     }
 
     /** What plays this again, with its trace. */
@@ -33,8 +35,9 @@ record SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolea
                                 : faults.stream().map(Fault::option).collect(Collectors.joining(",")));
         return String.format(
                 Locale.ROOT,
-                "bin/flotilla sim%s --seed %d --brokers %d --minutes %.4f%s --trace",
+                "bin/flotilla sim%s%s --seed %d --brokers %d --minutes %.4f%s --trace",
                 mirrors ? " --mirror" : "",
+                unhealed ? " --unhealed" : "",
                 seed,
                 brokers,
                 seconds / 60.0,
@@ -42,10 +45,14 @@ record SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolea
     }
 
     SimOptions withMirror() {
-        return new SimOptions(seed, brokers, faults, seconds, readable, true);
+        return new SimOptions(seed, brokers, faults, seconds, readable, true, unhealed);
+    }
+
+    SimOptions withUnhealedFault() {
+        return new SimOptions(seed, brokers, faults, seconds, readable, mirrors, true);
     }
 
     SimOptions withTrace() {
-        return new SimOptions(seed, brokers, faults, seconds, true, mirrors);
+        return new SimOptions(seed, brokers, faults, seconds, true, mirrors, unhealed);
     }
 }

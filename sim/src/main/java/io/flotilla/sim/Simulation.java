@@ -9,6 +9,7 @@ import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.cluster.SlowHardware;
 import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.faults.FaultDriver;
+import io.flotilla.sim.faults.UnhealedFault;
 import io.flotilla.sim.oracles.Oracle;
 import io.flotilla.sim.oracles.QueueOracle;
 import io.flotilla.sim.workloads.AdminWorkload;
@@ -46,8 +47,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -63,6 +67,10 @@ final class Simulation {
     private static final int PARTITIONS = 2;
     private static final int REPLICAS = 3;
     private static final int CACHES_WRITES_ONE_IN = 8;
+    private static final int UNHEALED_ONE_IN = 4;
+    /** Lets the brokers notice an unhealed fault before the clients begin their last work. */
+    private static final int DETECTION_SECONDS = 2;
+
     private static final int SMALLEST_SEGMENT = 16 << 10;
     private static final String LINEARIZABLE = "odd";
     private static final List<String> TOPICS = List.of("even", LINEARIZABLE);
@@ -94,12 +102,13 @@ final class Simulation {
     private final History history;
     private final List<Workload> workloads = new ArrayList<>();
 
-    /** Workloads that can finish only while no disk hangs. */
+    /** Workloads that can finish only without an unhealed fault. */
     private final List<Workload> placements = new ArrayList<>();
 
     private final AdminWorkload admin;
     private final DirectoryMoves moves;
     private final BalanceWorkload balance;
+    private final FeatureWorkload features;
     private final FaultDriver faults;
     private final Health health;
     private final List<SimClient> clients = new ArrayList<>();
@@ -129,6 +138,7 @@ final class Simulation {
         this.admin = new AdminWorkload(newClient("admin"), history, oracle, options.brokers(), ALL_TOPICS, PARTITIONS);
         this.moves = new DirectoryMoves(newClient("moves"), options.brokers());
         this.balance = new BalanceWorkload(newClient("balance"), cluster);
+        this.features = new FeatureWorkload(newClient("features"), cluster, options.seconds());
         this.faults = new FaultDriver(
                 world, network, cluster, admin, balance, allowedFaults(), cachesWrites, variant.mostDrift());
     }
@@ -201,6 +211,10 @@ final class Simulation {
         workloads.forEach(Workload::start);
         placements.forEach(Workload::start);
         balance.start();
+        Optional<UnhealedFault> unhealed = taste.nextInt(UNHEALED_ONE_IN) == 0 || options.unhealed()
+                ? UnhealedFault.draw(options.faults(), taste)
+                : Optional.empty();
+        unhealed.ifPresent(fault -> faults.keepThreeVoters());
         faults.start();
         world.runFor(options.seconds());
         world.runUntil(faults::mayHeal, PATIENCE_SECONDS, () -> "an absence does not end");
@@ -208,9 +222,7 @@ final class Simulation {
         moves.conclude();
         balance.conclude();
         placements.forEach(Workload::conclude);
-        if (faults.hangsInTheEnd()) {
-            workWithoutADisk();
-        }
+        unhealed.ifPresent(this::workDespite);
         history.add(new Event.Healed());
         world.note("all faults are over");
         workloads.forEach(Workload::conclude);
@@ -231,20 +243,28 @@ final class Simulation {
         }
     }
 
-    /** While one disk hangs, and nothing else is the matter, other brokers lead, and clients get everything done. */
-    private void workWithoutADisk() {
+    /** Waits until every group has all its voters, so that the fault leaves each a majority. Then the clients must finish their work. */
+    private void workDespite(UnhealedFault fault) {
+        world.runUntil(() -> features.unfinished() == null, PATIENCE_SECONDS, features::unfinished);
         world.runUntil(() -> moves.unfinished() == null, PATIENCE_SECONDS, moves::unfinished);
         world.runUntil(() -> balance.unfinished() == null, PATIENCE_SECONDS, balance::unfinished);
         world.runUntil(() -> cluster.ailing() == null, PATIENCE_SECONDS, cluster::ailing);
-        SimBroker broker = faults.lastToHang();
-        Runnable end = faults.hangDisk(broker);
-        world.runUntil(
-                () -> cluster.ledBy(broker, WRITTEN).isEmpty(),
-                PATIENCE_SECONDS,
-                () -> "broker " + broker.id() + ", whose disk hangs, leads " + cluster.ledBy(broker, WRITTEN));
+        SimBroker broker = faults.expendableBroker();
+        Runnable heal = fault.strike(broker, cluster, network, faults);
+        world.runFor(DETECTION_SECONDS);
+        if (fault == UnhealedFault.HANGING_DISK) {
+            world.runUntil(
+                    () -> cluster.ledBy(broker, WRITTEN).isEmpty(),
+                    PATIENCE_SECONDS,
+                    () -> "broker " + broker.id() + ", whose disk hangs, leads " + cluster.ledBy(broker, WRITTEN));
+        }
         workloads.forEach(Workload::conclude);
-        world.runUntil(() -> unfinishedByClients() == null, clientSeconds(), this::unfinishedByClients);
-        end.run();
+        Supplier<String> stalled = () -> firstUnfinished(workloads, Workload::unfinishedWithMajority);
+        world.runUntil(
+                () -> stalled.get() == null,
+                clientSeconds(),
+                () -> "with " + broker.name() + " " + fault + ", " + stalled.get());
+        heal.run();
     }
 
     /** The time for clients to finish. The consumer's readers take turns on a connection, and each turn gets one tiny object. */
@@ -306,7 +326,7 @@ final class Simulation {
                 topic -> reads.put(topic, topic.equals(LINEARIZABLE) ? Reads.CURRENT_ANYWHERE : Reads.ANYWHERE));
         workloads.add(
                 new ConsumerWorkload(newClient("consumer"), history, options.brokers(), reads, PARTITIONS, oracle));
-        workloads.add(new FeatureWorkload(newClient("features"), cluster, options.seconds()));
+        workloads.add(features);
         workloads.add(new BystanderWorkload(this::newClient, cluster, health, PARTITIONS));
     }
 
@@ -368,17 +388,13 @@ final class Simulation {
     }
 
     private String unfinished() {
-        String clients = unfinishedByClients();
+        String clients = firstUnfinished(workloads, Workload::unfinished);
         return clients != null ? clients : unfinishedByBrokers();
     }
 
-    private String unfinishedByClients() {
-        return firstUnfinished(workloads);
-    }
-
-    private static String firstUnfinished(List<Workload> workloads) {
+    private static String firstUnfinished(List<Workload> workloads, Function<Workload, String> unfinished) {
         return workloads.stream()
-                .map(Workload::unfinished)
+                .map(unfinished)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -386,7 +402,7 @@ final class Simulation {
 
     private String unfinishedByBrokers() {
         String move = moves.unfinished() != null ? moves.unfinished() : balance.unfinished();
-        move = move != null ? move : firstUnfinished(placements);
+        move = move != null ? move : firstUnfinished(placements, Workload::unfinished);
         return move != null ? move : cluster.unfinished(oracle);
     }
 

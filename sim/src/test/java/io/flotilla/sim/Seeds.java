@@ -49,7 +49,7 @@ final class Seeds implements BeforeAllCallback, AfterAllCallback {
     }
 
     static SimOptions mirrorOptions(long seed) {
-        return new SimOptions(seed, 3, EnumSet.allOf(Fault.class), MIRROR_SECONDS, false, true);
+        return new SimOptions(seed, 3, EnumSet.allOf(Fault.class), MIRROR_SECONDS, false).withMirror();
     }
 
     static String report(SimResult result) {

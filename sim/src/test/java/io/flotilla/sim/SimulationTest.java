@@ -36,6 +36,13 @@ class SimulationTest {
         assertThat(other.hash()).isNotEqualTo(first.hash());
     }
 
+    @Test
+    void clientsFinishDespiteAnUnhealedCut() {
+        SimResult result = Simulation.run(new SimOptions(1, 3, Set.of(Fault.ONE_WAY), 1, true).withUnhealedFault());
+        assertThat(result.failure()).isNull();
+        assertThat(result.notes()).anyMatch(note -> note.contains("unhealed fault of"));
+    }
+
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Boolean.getBoolean("flotilla.full") ? 8 : 2);
     }

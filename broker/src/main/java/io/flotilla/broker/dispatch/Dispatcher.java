@@ -1,9 +1,8 @@
 package io.flotilla.broker.dispatch;
 
-import org.jspecify.annotations.Nullable;
+import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.dispatch.steering.Steering;
-import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
@@ -19,6 +18,7 @@ import io.flotilla.wire.message.ApiMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all connections share: the table of handlers, the limits, and the way to the controller. Each connection gets a
@@ -29,7 +29,7 @@ public final class Dispatcher {
     private final RequestLimits limits;
     private final ControllerForwarder forwarder;
     private final Quotas quotas;
-private final @Nullable Steering steering;
+    private final @Nullable Steering steering;
     private final Clock clock;
     private final RequestBudget budget;
     private final ResponseMemory responses;
@@ -48,7 +48,9 @@ private final @Nullable Steering steering;
                 table,
                 limits,
                 forwarder,
-                new Quotas(QuotaWindows.DEFAULT, clock, metrics), null, largeRequestLoop,
+                new Quotas(QuotaWindows.DEFAULT, clock, metrics),
+                null,
+                largeRequestLoop,
                 clock,
                 metrics);
     }
@@ -57,11 +59,13 @@ private final @Nullable Steering steering;
             HandlerTable table,
             RequestLimits limits,
             ControllerForwarder forwarder,
-            Quotas quotas, @Nullable Steering steering, EventLoop largeRequestLoop,
+            Quotas quotas,
+            @Nullable Steering steering,
+            EventLoop largeRequestLoop,
             Clock clock,
             Metrics metrics) {
         this.quotas = quotas;
-this.steering = steering;
+        this.steering = steering;
         this.table = table;
         this.limits = limits;
         this.forwarder = forwarder;
@@ -131,11 +135,12 @@ this.steering = steering;
         return clock;
     }
 
-    @Nullable ConnectionSteering newSteering(String listener) {
-return steering == null ? null : steering.newConnection(listener);
-}
+    @Nullable
+    ConnectionSteering newSteering(String listener) {
+        return steering == null ? null : steering.newConnection(listener);
+    }
 
-long nextConnectionId() {
+    long nextConnectionId() {
         return connections.incrementAndGet();
     }
 

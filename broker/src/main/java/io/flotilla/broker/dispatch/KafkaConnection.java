@@ -1,8 +1,7 @@
 package io.flotilla.broker.dispatch;
 
-import org.jspecify.annotations.Nullable;
-import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.clients.ConnectedClient;
+import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -23,6 +22,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,14 +39,15 @@ final class KafkaConnection implements ConnectionHandler {
     /** A delayed response keeps its connection in memory, also after the client has left. */
     private static final int DELAYED_OVERHEAD_BYTES = 4 << 10;
 
-    private static final Reply STEERED_AWAY = new Reply.Close("this broker starts, stops or reaches too few brokers; the client should ask another");
+    private static final Reply STEERED_AWAY =
+            new Reply.Close("this broker starts, stops or reaches too few brokers; the client should ask another");
 
-private final Dispatcher dispatcher;
+    private final Dispatcher dispatcher;
     private final RequestLimits limits;
     private final LogThrottle logThrottle;
     private final Throttle throttle;
     private final @Nullable ConnectionSteering steering;
-private final boolean peer;
+    private final boolean peer;
     private final String listener;
     private final long id;
     private final Deque<Exchange> inFlight = new ArrayDeque<>();
@@ -87,7 +88,7 @@ private final boolean peer;
         this.throttle = new Throttle(dispatcher.quotas(), dispatcher.clock(), this::startWaiting);
 
         this.steering = peer ? null : dispatcher.newSteering(listener);
-this.peer = peer;
+        this.peer = peer;
         this.principal = peer ? Principal.BROKER : Principal.ANONYMOUS;
         this.listener = listener;
         this.id = dispatcher.nextConnectionId();
@@ -294,7 +295,8 @@ this.peer = peer;
         } else {
             dispatcher
                     .answer(exchange.route(), context, request, body)
-                    .whenComplete((reply, failure) -> onLoop(() -> finish(exchange, steer(exchange, context, reply), failure)));
+                    .whenComplete((reply, failure) ->
+                            onLoop(() -> finish(exchange, steer(exchange, context, reply), failure)));
         }
     }
 
@@ -319,13 +321,17 @@ this.peer = peer;
     }
 
     private Reply steer(Exchange exchange, RequestContext context, Reply reply) {
-if (steering != null && reply instanceof Reply.Message own && ConnectionSteering.applies(exchange.route(), context.clientId())) {
-return steering.steer(own.message(), exchange.version(), exchange.arrivedNanos()).map(Reply::of).orElse(STEERED_AWAY);
-}
-return reply;
-}
+        if (steering != null
+                && reply instanceof Reply.Message own
+                && ConnectionSteering.applies(exchange.route(), context.clientId())) {
+            return steering.steer(own.message(), exchange.version(), exchange.arrivedNanos())
+                    .map(Reply::of)
+                    .orElse(STEERED_AWAY);
+        }
+        return reply;
+    }
 
-/** The one request whose version need not be known: the answer is how clients find out (KIP-511). */
+    /** The one request whose version need not be known: the answer is how clients find out (KIP-511). */
     private void answerUnsupportedApiVersions(Route route, RequestHeader header, ByteBuf frame, int frameBytes) {
         long now = dispatcher.clock().nanoTime();
         Exchange exchange = new Exchange(route, (short) 0, header.correlationId(), frame, frameBytes, false, now);

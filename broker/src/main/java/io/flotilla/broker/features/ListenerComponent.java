@@ -1,6 +1,5 @@
 package io.flotilla.broker.features;
 
-import io.flotilla.broker.dispatch.steering.Steering;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerConfig;
@@ -12,6 +11,7 @@ import io.flotilla.broker.dispatch.AddressTickets;
 import io.flotilla.broker.dispatch.ControllerForwarder;
 import io.flotilla.broker.dispatch.Dispatcher;
 import io.flotilla.broker.dispatch.RequestLimits;
+import io.flotilla.broker.dispatch.steering.Steering;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.TlsContext;
@@ -36,7 +36,7 @@ public final class ListenerComponent implements Component {
     private final Authenticators authenticators;
     private final AddressTickets tickets;
     private final Steering steering;
-private final Counter handshakeFailures;
+    private final Counter handshakeFailures;
     private volatile @Nullable BoundListeners listeners;
 
     public ListenerComponent(BrokerParts parts, Authenticators authenticators) {
@@ -45,8 +45,13 @@ private final Counter handshakeFailures;
         this.certificates = new ListenerCertificates(parts.config(), parts.environment());
         this.tickets = new AddressTickets(
                 parts.config().nodeId(), parts.peers(), parts.environment().random());
-        this.steering = new Steering(parts.config().nodeId(), parts.incarnation(), parts.config().voters().keySet(), parts.view(), parts.fitness()::isInMinority);
-this.handshakeFailures =
+        this.steering = new Steering(
+                parts.config().nodeId(),
+                parts.incarnation(),
+                parts.config().voters().keySet(),
+                parts.view(),
+                parts.fitness()::isInMinority);
+        this.handshakeFailures =
                 parts.metrics().counter("flotilla_tls_handshake_failures", "TLS handshakes that failed on a listener");
         parts.metrics()
                 .gauge(
@@ -78,7 +83,8 @@ this.handshakeFailures =
                 table,
                 RequestLimits.of(parts.memory()),
                 forwarder,
-                parts.quotas(), parts.rules().serving().steersClients() ? steering : null,
+                parts.quotas(),
+                parts.rules().serving().steersClients() ? steering : null,
                 environment.scheduler().largeRequestLoop(),
                 environment.clock(),
                 parts.metrics());
@@ -126,7 +132,7 @@ this.handshakeFailures =
     @Override
     public CompletableFuture<Void> stop() {
         steering.stop();
-certificates.stop();
+        certificates.stop();
         BoundListeners started = listeners;
         if (started != null) {
             started.close();

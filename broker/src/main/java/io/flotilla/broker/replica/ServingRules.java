@@ -58,11 +58,11 @@ public class ServingRules {
     }
 
     /** A broker that starts, stops or is in a minority sends clients to the others. */
-public boolean steersClients() {
-return true;
-}
+    public boolean steersClients() {
+        return true;
+    }
 
-/** Where share partitions write: an acknowledgement is answered once this store has committed it. */
+    /** Where share partitions write: an acknowledgement is answered once this store has committed it. */
     public ShareStateStore shareStore(ShareStateStore store) {
         return store;
     }

@@ -79,7 +79,9 @@ class ThrottleTest {
                     test.metrics),
             RequestLimits.of(MemoryPlan.fixed(() -> 0)),
             null,
-            test.quotas, null, loop,
+            test.quotas,
+            null,
+            loop,
             clock,
             test.metrics);
 

@@ -189,8 +189,9 @@ public final class KafkaClient implements AutoCloseable {
     }
 
     /** Repeats an attempt while it fails in a way that may pass, until the time is over. */
-    public <T> T retrying(Supplier<T> attempt) { long start = System.nanoTime();
-long checked = start;
+    public <T> T retrying(Supplier<T> attempt) {
+        long start = System.nanoTime();
+        long checked = start;
         while (true) {
             try {
                 return attempt.get();
@@ -200,14 +201,19 @@ long checked = start;
                 long limitMs = unknownTopic ? Math.min(timeoutMs, UNKNOWN_TOPIC_PATIENCE_MS) : timeoutMs;
                 boolean over = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) > limitMs;
                 if (!e.retriable() || over && (unknownTopic || !patience.test(e))) {
-                    throw e; }
-if (any.isOpen() && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checked) > MinorityExit.INTERVAL_MS) {
-any = MinorityExit.leave(any, profile);
-checked = System.nanoTime();
-}
-pause(BACKOFF_MS); } } }
+                    throw e;
+                }
+                if (any.isOpen()
+                        && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checked) > MinorityExit.INTERVAL_MS) {
+                    any = MinorityExit.leave(any, profile);
+                    checked = System.nanoTime();
+                }
+                pause(BACKOFF_MS);
+            }
+        }
+    }
 
-/** Like {@link #retrying}, for an attempt without a result. */
+    /** Like {@link #retrying}, for an attempt without a result. */
     public void retry(Runnable attempt) {
         retrying(() -> {
             attempt.run();

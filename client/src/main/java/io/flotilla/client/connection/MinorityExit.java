@@ -29,7 +29,8 @@ final class MinorityExit {
                 return current;
             }
             Broker other = beyond.get(ThreadLocalRandom.current().nextInt(beyond.size()));
-            BrokerConnection next = BrokerConnection.open(new HostPort(other.host(), other.port()), profile, TIMEOUT_MS);
+            BrokerConnection next =
+                    BrokerConnection.open(new HostPort(other.host(), other.port()), profile, TIMEOUT_MS);
             current.close();
             return next;
         } catch (ClientException e) {
@@ -42,8 +43,11 @@ final class MinorityExit {
         if (connection.versionOf(ApiKey.DESCRIBE_CLUSTER) < FIRST_VERSION_WITH_FENCED_BROKERS) {
             return List.of();
         }
-        var request = DescribeClusterRequest.builder().includeFencedBrokers(true).build();
-        List<Broker> all = connection.call(request, DescribeClusterResponse.class, TIMEOUT_MS).brokers();
+        var request =
+                DescribeClusterRequest.builder().includeFencedBrokers(true).build();
+        List<Broker> all = connection
+                .call(request, DescribeClusterResponse.class, TIMEOUT_MS)
+                .brokers();
         List<Broker> unreached = all.stream().filter(Broker::isFenced).toList();
         return 2 * unreached.size() >= all.size() ? unreached : List.of();
     }

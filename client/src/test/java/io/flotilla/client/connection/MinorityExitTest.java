@@ -21,7 +21,9 @@ class MinorityExitTest {
                 FakeKafka cutOff = describing(1, List.of(unreached(other)));
                 KafkaClient client = KafkaClient.connect(cutOff.bootstrap(), 30_000)) {
             client.retry(() -> {
-                if (client.call(DescribeClusterRequest.builder().build(), DescribeClusterResponse.class).controllerId() == 1) {
+                if (client.call(DescribeClusterRequest.builder().build(), DescribeClusterResponse.class)
+                                .controllerId()
+                        == 1) {
                     throw ClientException.of(ErrorCode.NOT_CONTROLLER, "asking", null);
                 }
             });
@@ -34,7 +36,8 @@ class MinorityExitTest {
         ClientProfile profile = ClientProfile.ofCommands(ClientSecurity.PLAINTEXT);
         FakeKafka dead = new FakeKafka();
         try (FakeKafka survivor = describing(1, List.of(unreached(dead)));
-                BrokerConnection connection = BrokerConnection.open(HostPort.parse(survivor.bootstrap()), profile, 30_000)) {
+                BrokerConnection connection =
+                        BrokerConnection.open(HostPort.parse(survivor.bootstrap()), profile, 30_000)) {
             dead.close();
             assertThat(MinorityExit.leave(connection, profile)).isSameAs(connection);
             assertThat(connection.isOpen()).isTrue();
@@ -47,7 +50,11 @@ class MinorityExitTest {
     }
 
     private static FakeKafka describing(int controller, List<Broker> brokers) throws IOException {
-        var response = DescribeClusterResponse.builder().clusterId("test").controllerId(controller).brokers(brokers).build();
+        var response = DescribeClusterResponse.builder()
+                .clusterId("test")
+                .controllerId(controller)
+                .brokers(brokers)
+                .build();
         return new FakeKafka().on(ApiKey.DESCRIBE_CLUSTER, DescribeClusterRequest.class, request -> response);
     }
 }

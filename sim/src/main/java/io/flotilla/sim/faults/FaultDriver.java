@@ -38,7 +38,7 @@ public final class FaultDriver {
     private final boolean cachesWrites;
 
     private final double mostDrift;
-    private final boolean hangsInTheEnd;
+    private boolean keepsThreeVoters;
     private boolean over;
 
     /**
@@ -76,7 +76,6 @@ public final class FaultDriver {
             // Of three brokers, one can leave a partition only while no other loses its data.
             means.keySet().removeAll(EnumSet.of(Fault.REPLACE, Fault.BIT_FLIP, Fault.BAD_SECTOR, Fault.DISK_FAILURE));
         }
-        hangsInTheEnd = means.containsKey(Fault.HANGING_DISK) && random.nextInt(4) == 0;
     }
 
     public void start() {
@@ -148,7 +147,8 @@ public final class FaultDriver {
 
     /** One that loses what it had, or cannot get at it, must leave a majority that has it. */
     private int fewestVoters() {
-        boolean loses = cachesWrites || hangsInTheEnd || cluster.all().stream().anyMatch(this::mayAbstain);
+        boolean loses =
+                cachesWrites || keepsThreeVoters || cluster.all().stream().anyMatch(this::mayAbstain);
         return loses ? 3 : 2;
     }
 
@@ -329,14 +329,14 @@ public final class FaultDriver {
         };
     }
 
-    /** Whether one disk is to hang once more when all else has healed. */
-    public boolean hangsInTheEnd() {
-        return hangsInTheEnd;
+    /** Leaves every group enough voters for an {@link UnhealedFault}. Call before {@link #start}. */
+    public void keepThreeVoters() {
+        keepsThreeVoters = true;
     }
 
-    /** The machine whose disk that is: the one that may have damage which nobody has met with yet, for the others must do without it. */
-    public SimBroker lastToHang() {
-        return cluster.broker(damagesFiles() ? victim : 1 + random.nextInt(cluster.size()));
+    /** A broker that the others can do without: the one that may have undetected corruption or lose cached writes, or else any. */
+    public SimBroker expendableBroker() {
+        return cluster.broker(cachesWrites || damagesFiles() ? victim : 1 + random.nextInt(cluster.size()));
     }
 
     private void failDisk(SimBroker broker) {

@@ -11,29 +11,35 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
-/** What one client knows about topics: their ids and who leads their partitions, as some broker last told. */
+/**
+ * What one client knows about brokers, topics and leaders. Like Java's clients before 4.0, it knows only the brokers of its last Metadata
+ * response, never returns to its bootstrap list, and prefers a broker that it is connected to.
+ */
 public final class Directory {
     private static final long TIMEOUT_MS = 3_000;
 
     private final SimClient client;
-    private final int brokers;
     private final RandomGenerator random;
     private final Map<Partition, Integer> leaders = new TreeMap<>();
     private final Map<Partition, Integer> epochs = new TreeMap<>();
     private final Map<Partition, List<Integer>> replicas = new TreeMap<>();
     private final Map<String, UUID> ids = new TreeMap<>();
+    private List<Integer> brokers;
     private boolean asking;
 
+    /** Bootstraps from brokers 1 to {@code brokers}. */
     public Directory(SimClient client, int brokers) {
         this.client = client;
-        this.brokers = brokers;
+        this.brokers = IntStream.rangeClosed(1, brokers).boxed().toList();
         this.random = client.process().newGenerator();
     }
 
     /** The leader's broker id, or -1 while none is known. */
     public int leader(Partition partition) {
-        return leaders.getOrDefault(partition, -1);
+        int leader = leaders.getOrDefault(partition, -1);
+        return brokers.contains(leader) ? leader : -1;
     }
 
     /** The newest epoch of a leader that was told, or -1. */
@@ -41,12 +47,12 @@ public final class Directory {
         return epochs.getOrDefault(partition, -1);
     }
 
-    /** The broker id of some replica but one, or -1 while none is known. */
+    /** A known broker with a replica, other than {@code except}; the leader if there is none. */
     int anyReplica(Partition partition, int except) {
         List<Integer> all = replicas.getOrDefault(partition, List.of()).stream()
-                .filter(id -> id != except)
+                .filter(id -> id != except && brokers.contains(id))
                 .toList();
-        return all.isEmpty() ? -1 : all.get(random.nextInt(all.size()));
+        return all.isEmpty() ? leader(partition) : all.get(random.nextInt(all.size()));
     }
 
     /** The partitions of some topics that were told of so far. */
@@ -75,9 +81,11 @@ public final class Directory {
         leaders.remove(partition);
     }
 
-    /** Any broker, whether it lives or not. */
+    /** A known broker with an open connection, or else any known one. */
     public int anyBroker() {
-        return 1 + random.nextInt(brokers);
+        List<Integer> connected = brokers.stream().filter(client::isConnected).toList();
+        List<Integer> candidates = connected.isEmpty() ? brokers : connected;
+        return candidates.get(random.nextInt(candidates.size()));
     }
 
     /** Asks some broker about topics, unless that is under way. */
@@ -94,7 +102,10 @@ public final class Directory {
                 .build();
         client.call(anyBroker(), request, MetadataResponse.class, TIMEOUT_MS, response -> {
             asking = false;
-            if (response != null) {
+            if (response != null && !response.brokers().isEmpty()) {
+                brokers = response.brokers().stream()
+                        .map(MetadataResponse.Broker::nodeId)
+                        .toList();
                 response.topics().forEach(this::learn);
             }
         });

@@ -9,4 +9,9 @@ public interface Workload {
 
     /** What is not finished yet, in words, or null when all is. */
     String unfinished();
+
+    /** Like {@link #unfinished}, without the checks that need an answer from every broker. */
+    default String unfinishedWithMajority() {
+        return unfinished();
+    }
 }

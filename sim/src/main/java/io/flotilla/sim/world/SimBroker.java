@@ -28,6 +28,7 @@ public final class SimBroker {
     private SimProcess process;
     private Broker broker;
     private boolean stopping;
+    private boolean startable = true;
     /** How often the disk had failed when the process started. */
     private int failuresBefore;
 
@@ -168,8 +169,13 @@ public final class SimBroker {
         return id % 2 == 0 ? variant.rules().withMaxUnsettledBytes(256) : variant.rules();
     }
 
+    /** While this is false, {@link #start} does nothing. */
+    public void setStartable(boolean startable) {
+        this.startable = startable;
+    }
+
     public void start() {
-        if (process != null) {
+        if (process != null || !startable) {
             return;
         }
         SimProcess started = new SimProcess(name(), world, loops);

@@ -95,6 +95,12 @@ public final class SimClient {
         links.computeIfAbsent(broker, Link::new).send(call);
     }
 
+    /** Whether a connection to this broker is established. */
+    public boolean isConnected(int broker) {
+        Link link = links.get(broker);
+        return link != null && link.connection != null;
+    }
+
     /** Gives up the connection to a broker: the next call makes another. */
     public void disconnect(int broker) {
         Link link = links.remove(broker);

@@ -37,6 +37,13 @@ public final class WrongServing {
         }
     };
 
+    public static final ServingRules MINORITY_KEEPS_CLIENTS = new ServingRules() {
+        @Override
+        public boolean steersClients() {
+            return false;
+        }
+    };
+
     public static final ServingRules RESIGNATION_NOT_ANNOUNCED = new ServingRules() {
         @Override
         boolean announces(boolean leads) {

@@ -23,9 +23,9 @@ import java.util.function.Consumer;
  */
 final class Fetch {
     /** How often a long wait checks whether a replica has lost its leader. */
-private static final int LEADER_CHECK_MS = 1_000;
+    private static final int LEADER_CHECK_MS = 1_000;
 
-private final EventLoop loop;
+    private final EventLoop loop;
     private final Partitions partitions;
     private final List<FetchPart> parts = new ArrayList<>();
     private final NodeSet nearer;
@@ -130,19 +130,20 @@ private final EventLoop loop;
     }
 
     private void startTimer(int remainingMs) {
-timer = remainingMs <= LEADER_CHECK_MS ? loop.schedule(this::timeIsUp, remainingMs)
- : loop.schedule(() -> checkLeaders(remainingMs - LEADER_CHECK_MS), LEADER_CHECK_MS);
-}
+        timer = remainingMs <= LEADER_CHECK_MS
+                ? loop.schedule(this::timeIsUp, remainingMs)
+                : loop.schedule(() -> checkLeaders(remainingMs - LEADER_CHECK_MS), LEADER_CHECK_MS);
+    }
 
-private void checkLeaders(int remainingMs) {
-if (parts.stream().anyMatch(FetchPart::isLeaderless)) {
-timeIsUp();
-} else {
-startTimer(remainingMs);
-}
-}
+    private void checkLeaders(int remainingMs) {
+        if (parts.stream().anyMatch(FetchPart::isLeaderless)) {
+            timeIsUp();
+        } else {
+            startTimer(remainingMs);
+        }
+    }
 
-private void timeIsUp() {
+    private void timeIsUp() {
         timeUp = true;
         if (waiting) {
             lookAgain();
@@ -277,8 +278,8 @@ private void timeIsUp() {
             timer.cancel();
         }
         for (int i = 0; i < parts.size(); i++) {
-parts.get(i).finish(timeUp);
-}
+            parts.get(i).finish(timeUp);
+        }
         done.complete(null);
     }
 }

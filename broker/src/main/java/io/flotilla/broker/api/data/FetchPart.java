@@ -123,7 +123,7 @@ final class FetchPart {
     /** Whether the replica works, but follows no live leader. */
     boolean isLeaderless() {
         Replica replica = found.replica();
-return error == ErrorCode.NONE && replica != null && replica.leaderId() < 0 && !replica.isLeading();
+        return error == ErrorCode.NONE && replica != null && replica.leaderId() < 0 && !replica.isLeading();
     }
 
     boolean hasRecords() {

@@ -2,8 +2,8 @@ package io.flotilla.broker.dispatch.steering;
 
 import io.flotilla.broker.dispatch.steering.Steering.Standing;
 import io.flotilla.broker.request.Route;
-import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.Optional;
@@ -72,7 +72,8 @@ public final class ConnectionSteering {
         return isDeadEnd && meetDeadEnd(standing, arrivedNanos) ? Optional.empty() : Optional.of(response);
     }
 
-    private Optional<MetadataDraft> steerMetadata(MetadataDraft own, Standing standing, short version, long arrivedNanos) {
+    private Optional<MetadataDraft> steerMetadata(
+            MetadataDraft own, Standing standing, short version, long arrivedNanos) {
         if (!steering.knowsOtherBrokers()) {
             return meetDeadEnd(standing, arrivedNanos) ? Optional.empty() : Optional.of(own.unavailable());
         }

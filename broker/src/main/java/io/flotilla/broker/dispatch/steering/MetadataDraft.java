@@ -30,23 +30,27 @@ record MetadataDraft(MetadataResponse response) {
 
     /** A leader without a majority does not count: it is about to step down. */
     boolean hasWorkingPartition() {
-        return partitions()
-                .anyMatch(partition -> partition.leaderId() >= 0
-                        && hasMajority(partition));
-}
+        return partitions().anyMatch(partition -> partition.leaderId() >= 0 && hasMajority(partition));
+    }
 
-boolean lacksMajority() {
-return !partitions().allMatch(MetadataDraft::hasMajority);
-}
+    boolean lacksMajority() {
+        return !partitions().allMatch(MetadataDraft::hasMajority);
+    }
 
     MetadataDraft withBrokers(List<BrokerInfo> brokers) {
         return with(
-                brokers.stream().map(each -> new Broker(each.id(), each.host(), each.port(), each.rack())).toList(),
+                brokers.stream()
+                        .map(each -> new Broker(each.id(), each.host(), each.port(), each.rack()))
+                        .toList(),
                 response.topics());
     }
 
     MetadataDraft withoutBroker(int brokerId) {
-        return with(response.brokers().stream().filter(broker -> broker.nodeId() != brokerId).toList(), response.topics());
+        return with(
+                response.brokers().stream()
+                        .filter(broker -> broker.nodeId() != brokerId)
+                        .toList(),
+                response.topics());
     }
 
     /** Names no broker and no partition, so that the client keeps what it knows and retries. */
@@ -83,11 +87,15 @@ return !partitions().allMatch(MetadataDraft::hasMajority);
         return copy(
                 topic,
                 topic.errorCode(),
-                topic.partitions().stream().map(partition -> guess(partition, self, choice)).toList());
+                topic.partitions().stream()
+                        .map(partition -> guess(partition, self, choice))
+                        .toList());
     }
 
     private static Partition guess(Partition partition, int self, int choice) {
-        List<Integer> others = partition.replicaNodes().stream().filter(replica -> replica != self).toList();
+        List<Integer> others = partition.replicaNodes().stream()
+                .filter(replica -> replica != self)
+                .toList();
         if (!isLeaderless(partition) || others.isEmpty()) {
             return partition;
         }
@@ -106,10 +114,10 @@ return !partitions().allMatch(MetadataDraft::hasMajority);
     }
 
     private static boolean hasMajority(Partition partition) {
-return 2 * partition.offlineReplicas().size() < partition.replicaNodes().size();
-}
+        return 2 * partition.offlineReplicas().size() < partition.replicaNodes().size();
+    }
 
-private static boolean isUnknown(Topic topic) {
+    private static boolean isUnknown(Topic topic) {
         return switch (ErrorCode.of(topic.errorCode())) {
             case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, LEADER_NOT_AVAILABLE -> true;
             default -> false;
@@ -122,7 +130,12 @@ private static boolean isUnknown(Topic topic) {
 
     private static Topic copy(Topic topic, short errorCode, List<Partition> partitions) {
         return new Topic(
-                errorCode, topic.name(), topic.topicId(), topic.isInternal(), partitions, topic.topicAuthorizedOperations());
+                errorCode,
+                topic.name(),
+                topic.topicId(),
+                topic.isInternal(),
+                partitions,
+                topic.topicAuthorizedOperations());
     }
 
     private MetadataDraft with(List<Broker> brokers, List<Topic> topics) {

@@ -28,8 +28,7 @@ public final class Steering {
     private volatile boolean stopping;
 
     /** Takes the configured metadata voters, which show that other brokers exist before the metadata does. */
-    public Steering(
-            int nodeId, long incarnation, Set<Integer> voters, ClusterView view, BooleanSupplier isInMinority) {
+    public Steering(int nodeId, long incarnation, Set<Integer> voters, ClusterView view, BooleanSupplier isInMinority) {
         this.nodeId = nodeId;
         this.incarnation = incarnation;
         this.hasOtherVoters = voters.stream().anyMatch(voter -> voter != nodeId);

@@ -101,6 +101,11 @@ public final class TransactionWorkload implements Workload {
         return quietBrokers >= brokers ? null : "transactions are still in progress: " + listed;
     }
 
+    @Override
+    public @Nullable String unfinishedWithMajority() {
+        return unfinishedApplication();
+    }
+
     private @Nullable String unfinishedApplication() {
         return applications.stream()
                 .map(TransactionalApplication::unfinished)
