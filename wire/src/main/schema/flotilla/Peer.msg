@@ -12,6 +12,10 @@ request
   proof        bytes tag 1   # the caller's answer to the challenge
   session      int64 tag 2   # not 0: this connection is a lane of the link that was answered with this session
   lane         int16 tag 3   # the number of the caller's event loop that sends on the lane
+  stamps       []Stamp tag 4 # the counters of the caller's log directories, once it has checked those in an answer
+    directory  uuid
+    run        int64
+    count      int64
 
 response
   errorCode     int16
@@ -22,6 +26,10 @@ response
   challenge     uuid  tag 1        # random: the caller is not accepted yet, and must call again with a proof
   proof         bytes tag 2        # the answering broker's, once the caller's was valid
   session       int64 tag 3        # names the link for its lanes; 0 from a broker that takes none
+  stamps        []Stamp tag 4      # what the answering broker holds for the caller's log directories
+    directory   uuid
+    run         int64
+    count       int64
 
 # Opaque bytes, one-way: there is no response.
 api 32001 PeerFrame versions 0 flexible 0+

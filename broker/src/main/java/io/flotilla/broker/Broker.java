@@ -271,6 +271,8 @@ public final class Broker {
             giveUp("Log directory " + metadata.directory().path()
                     + " has failed, and it holds the cluster metadata. Repair"
                     + " or replace the disk, and restart this broker; or take the directory out of log.dirs");
+        } else if (parts.rollbacks().needsRestart()) {
+            giveUp("It opened its replicas before it learned that a log directory was rolled back. Start it again");
         } else if (!readiness.isCurrent() && metadata != null && metadata.isFailed()) {
             giveUp("Its topics are unharmed, but its replica of the cluster metadata has stopped: "
                     + metadata.failure());
@@ -307,7 +309,7 @@ public final class Broker {
         }
         if (!settling && image.isRegistered(config.nodeId(), parts.incarnation())) {
             settling = true;
-            parts.replicas().settle(image).whenComplete((nothing, failure) -> {
+            parts.rollbacks().beforeLogsOpen().thenCompose(marked -> parts.replicas().settle(image)).whenComplete((nothing, failure) -> {
                 if (failure != null) {
                     giveUp("Failed to reconcile log directories with cluster metadata: " + failure);
                 } else if (!stopping) {

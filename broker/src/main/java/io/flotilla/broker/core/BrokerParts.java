@@ -15,9 +15,11 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.lifecycle.ClusterAssignments;
+import io.flotilla.broker.lifecycle.DirectoryCounters;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.ReplicaOpener;
 import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.lifecycle.RollbackWatch;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.Feature;
@@ -84,6 +86,8 @@ public final class BrokerParts {
     private final long incarnation;
     private final LogDirectories directories;
     private final EventLoop loop;
+    private final RollbackWatch rollbacks;
+    private final DirectoryCounters counters;
     private final PeerLinks peers;
     private final Leaders leaders = new Leaders();
     private final Shards shards;
@@ -152,8 +156,9 @@ public final class BrokerParts {
         this.clusterId = directories.clusterId();
         this.incarnation = environment.random().newGenerator().nextLong();
         int nodeId = config.nodeId();
+        this.counters = new DirectoryCounters(directories, incarnation, environment.clock(), this::rollbacks, () -> peerLinks().publishStamps());
         PeerIdentity identity =
-                new PeerIdentity(nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion);
+                new PeerIdentity(nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion, counters);
         this.peers = new PeerLinks(identity, environment, metrics);
         this.shards = new Shards(
                 nodeId,
@@ -169,6 +174,7 @@ public final class BrokerParts {
                 new ReplicaMetrics(metrics),
                 RemoteReads.of(config, environment, metrics));
         this.loop = shards.loopOf(PartitionId.METADATA);
+        this.rollbacks = new RollbackWatch(directories, loop, config.voters().size());
         this.metadata = new MetadataFollower(loop);
         this.fitness = new Fitness(nodeId, shards, leaders, this::members);
         this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);
@@ -308,7 +314,7 @@ public final class BrokerParts {
         TopicConfig metadataConfig = topicConfigs.of(own, layers(MetadataImage.EMPTY));
         return metadataBirth
                 .members()
-                .thenComposeAsync(members -> replicas.openMetadata(members, metadataConfig), loop);
+                .thenComposeAsync(members -> replicas.openMetadata(members, metadataConfig).thenApply(rollbacks::metadataOpened), loop);
     }
 
     /** The cluster has told its id: the log directories belong to it from now on. */
@@ -410,6 +416,14 @@ public final class BrokerParts {
 
     public LogDirectories directories() {
         return directories;
+    }
+
+    public RollbackWatch rollbacks() {
+        return rollbacks;
+    }
+
+    public DirectoryCounters counters() {
+        return counters;
     }
 
     public EventLoop metadataLoop() {

@@ -36,6 +36,7 @@ public final class LogDirComponent implements Component {
     private final PeriodicTask upkeep;
     private final MemoryPool cachePool;
     private final Lease cached;
+    private boolean metadataLoaded;
 
     public LogDirComponent(BrokerParts parts) {
         this.parts = parts;
@@ -107,6 +108,7 @@ public final class LogDirComponent implements Component {
         long minFreeBytes = parts.config().get(StorageProperties.MIN_FREE_BYTES);
         int formatVersion = parts.metadata().image().features().formatVersion();
         directories.startUpkeep(minFreeBytes, formatVersion);
+        parts.counters().tick(metadataLoaded ? parts.metadata().image().offset() : -1);
         sizeCaches();
     }
 
@@ -124,6 +126,7 @@ public final class LogDirComponent implements Component {
 
     @Override
     public void metadataLoaded() {
+        metadataLoaded = true;
         moves.resume(parts.metadataReplica().directory());
     }
 

@@ -14,17 +14,18 @@ import java.util.UUID;
  * What a replica begins with that finds no data on this broker.
  *
  * @param lostUntil offset of the metadata record before which this broker may have had what is gone
+ * @param rolledBackUntil the same for logs that the rollback of a directory may have removed
  * @param directories the log directories that this broker has, as far as metadata knows
  */
-record Beginning(int nodeId, long lostUntil, Collection<UUID> directories) {
+record Beginning(int nodeId, long lostUntil, long rolledBackUntil, Collection<UUID> directories) {
     /**
      * As metadata has it.
      *
      * @param deletedUntil offset of the record before which this broker may have deleted what it had, by metadata that the cluster has lost; -1 if it
      *     has not
      */
-    static Beginning of(int nodeId, MetadataImage image, long deletedUntil) {
-        return new Beginning(nodeId, Math.max(image.diskLostAt(nodeId), deletedUntil), image.directories(nodeId));
+    static Beginning of(int nodeId, MetadataImage image, long deletedUntil, long rolledBackUntil) {
+        return new Beginning(nodeId, Math.max(image.diskLostAt(nodeId), deletedUntil), rolledBackUntil, image.directories(nodeId));
     }
 
     /**
@@ -34,7 +35,8 @@ record Beginning(int nodeId, long lostUntil, Collection<UUID> directories) {
      */
     Configuration members(Assignment assignment) {
         Assignment.Founding founding = assignment.founding();
-        return founding.faithful().contains(nodeId) && lostUntil < founding.offset()
+        boolean mayBeRolledBack = founding.offset() <= rolledBackUntil && !assignment.isFoundingPair();
+        return founding.faithful().contains(nodeId) && lostUntil < founding.offset() && !mayBeRolledBack
                 ? Configuration.of(
                         founding.replicas().stream().mapToInt(Integer::intValue).toArray())
                 : Configuration.NONE;

@@ -57,6 +57,9 @@ public final class FoundLogs {
     /** Directories that were away, with the record in which they had come when they were last used. */
     private final Map<LogDirectory, Long> returned = new LinkedHashMap<>();
 
+    /** Directories that are older copies of themselves; see {@link RollbackWatch}. */
+    private final List<LogDirectory> rolledBack;
+
     /**
      * @param image newer than this broker's registration
      * @param mayHaveKnownMore whether what this broker went by last may have been newer: after an unsafe recovery the cluster goes on with less
@@ -72,6 +75,7 @@ public final class FoundLogs {
         this.image = image;
         this.mayHaveKnownMore = mayHaveKnownMore;
         this.logBursts = logBursts;
+        this.rolledBack = directories.working().filter(directory -> directory.counter().isRolledBack()).toList();
     }
 
     /** @throws UncheckedIOException when it cannot be told now what becomes of them, because no files can be opened */
@@ -79,6 +83,7 @@ public final class FoundLogs {
         directories.working().forEach(this::noteIfReturned);
         directories.working().forEach(this::removeUnwanted);
         returned.forEach(this::forgetIfMuchIsHidden);
+        rolledBack.forEach(this::markRolledBackLogs);
         Set<LogId> all = new LinkedHashSet<>();
         directories.working().forEach(directory -> all.addAll(directory.logs().list()));
         all.forEach(this::keepOneCopy);
@@ -268,6 +273,32 @@ public final class FoundLogs {
         return image.topic(log.topicId()).assignments().get(log.partition());
     }
 
+    // ---- rollbacks
+
+    private void markRolledBackLogs(LogDirectory directory) {
+        try {
+            for (LogId log : directory.logs().list()) {
+                if (!isMetadata(log) && !keepsVote(directory, log)) {
+                    directory.logs().report(log, LossEvidence.OUTDATED_DIRECTORY);
+                }
+            }
+            directory.counter().finishRollback(image.registeredAt(nodeId));
+        } catch (IOException e) {
+            fail(directory, "failed to record that it was rolled back", e);
+        }
+    }
+
+    /** One of two replicas does: the other has every committed entry, and can veto any leader. The log must know of that pair. */
+    private boolean keepsVote(LogDirectory directory, LogId log) {
+        TopicInfo topic = image.topic(log.topicId());
+        if (topic == null || !topic.hasPartition(log.partition()) || holders(log).size() > 1) {
+            return false;
+        }
+        Assignment assignment = assignment(log);
+        return assignment.isFoundingPair()
+                || (assignment.isPair() && assignment.offset() <= directory.counter().metadataOffset());
+    }
+
     // ---- copies
 
     /**
@@ -277,11 +308,15 @@ public final class FoundLogs {
      */
     private record Copy(LogDirectory directory, boolean forgetful, UUID origin) {}
 
-    private void keepOneCopy(LogId log) {
-        List<LogDirectory> holders = directories
+    private List<LogDirectory> holders(LogId log) {
+        return directories
                 .working()
                 .filter(directory -> directory.logs().contains(log))
                 .toList();
+    }
+
+    private void keepOneCopy(LogId log) {
+        List<LogDirectory> holders = holders(log);
         if (holders.size() < 2) {
             return;
         }

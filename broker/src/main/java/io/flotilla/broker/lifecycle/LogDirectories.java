@@ -284,6 +284,11 @@ public final class LogDirectories {
                 .orElse(null);
     }
 
+    /** The metadata offset before which a working directory may have held logs that a rollback removed, or -1. */
+    long rolledBackUntil() {
+        return working().mapToLong(directory -> directory.counter().lostUntil()).max().orElse(-1);
+    }
+
     /** Whether a log was in a working directory and is in none now. */
     boolean haveLost(LogId id) {
         return lastHolding(id) != null;

@@ -68,7 +68,7 @@ final class ReplicaChanges implements ImageApplier.Target {
         isDoubtful = doubtfulUntil >= 0;
         deletedUntil = Math.max(deletedUntil, doubtfulUntil);
         doubtfulUntil = -1;
-        openings.follow(image, Beginning.of(nodeId, image, deletedUntil));
+        openings.follow(image, Beginning.of(nodeId, image, deletedUntil, directories.rolledBackUntil()));
         return directories.failed() > 0;
     }
 

@@ -67,7 +67,7 @@ final class ReplicaOpenings {
         this.wanted = wanted;
         this.obstacles = obstacles;
         this.metadataOpening = metadataOpening;
-        this.beginning = Beginning.of(nodeId, applied, -1);
+        this.beginning = Beginning.of(nodeId, applied, -1, -1);
     }
 
     /** Replicas that open from now on go by this image. */

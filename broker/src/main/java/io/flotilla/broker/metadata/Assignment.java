@@ -124,6 +124,16 @@ public record Assignment(
         return replicas.equals(List.of(broker)) && leaving.isEmpty();
     }
 
+    /** Whether the partition has exactly two replicas, and is not moving. */
+    public boolean isPair() {
+        return replicas.size() == 2 && !isPending();
+    }
+
+    /** Whether the partition {@link #isPair}, on the two brokers that it began on and has never left. */
+    public boolean isFoundingPair() {
+        return isPair() && founding.replicas().size() == 2 && founding.faithful().size() == 2;
+    }
+
     /** The elements of the first that are not in the second, in order. */
     public static List<Integer> without(List<Integer> all, List<Integer> others) {
         List<Integer> rest = new ArrayList<>(all);

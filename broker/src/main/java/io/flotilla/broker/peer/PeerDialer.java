@@ -5,8 +5,11 @@ import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.TlsContext;
+import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.wire.message.PeerHelloRequest;
+import io.flotilla.wire.message.PeerHelloResponse;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -34,6 +37,21 @@ record PeerDialer(
 
     PeerLogin newLogin(Connection connection) {
         return new PeerLogin(security, connection, environment.random());
+    }
+
+    /** See {@link StampExchange#check}. */
+    boolean checkStamps(PeerHelloResponse answer) {
+        List<DirectoryStamp> held = answer.stamps().stream()
+                .map(stamp -> new DirectoryStamp(stamp.directory(), stamp.run(), stamp.count()))
+                .toList();
+        return identity.stamps().check(nodeId, held);
+    }
+
+    /** See {@link StampExchange#published}. */
+    List<PeerHelloRequest.Stamp> stamps() {
+        return identity.stamps().published().stream()
+                .map(stamp -> new PeerHelloRequest.Stamp(stamp.directory(), stamp.run(), stamp.count()))
+                .toList();
     }
 
     /** The next handshake of a connection. */

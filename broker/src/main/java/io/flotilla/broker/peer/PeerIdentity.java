@@ -11,6 +11,7 @@ import java.util.function.Supplier;
  * @param clusterId the cluster's id, or null until it is known; asked at every greeting, from any thread
  * @param highestFormat the highest format version that this broker reads
  * @param clusterFormat the cluster's format version as far as this broker knows it; called from any thread
+ * @param stamps shows that this broker's log directories have not been rolled back
  */
 public record PeerIdentity(
-        int nodeId, long incarnation, Supplier<String> clusterId, int highestFormat, IntSupplier clusterFormat) {}
+        int nodeId, long incarnation, Supplier<String> clusterId, int highestFormat, IntSupplier clusterFormat, StampExchange stamps) {}

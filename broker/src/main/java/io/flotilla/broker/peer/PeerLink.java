@@ -16,6 +16,7 @@ import io.flotilla.wire.message.PeerHelloResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
@@ -163,6 +164,16 @@ final class PeerLink implements ConnectionHandler {
         });
     }
 
+    /** Repeats the handshake now, so that the other broker gets this one's newest stamps. */
+    void publishStamps() {
+        loop.execute(() -> {
+            if (up != null && !dialer.stamps().isEmpty()) {
+                cancelTimer();
+                greet();
+            }
+        });
+    }
+
     /** The other broker greeted this one: it is there, so there is no point in waiting to dial it. */
     void greeted(long incarnation) {
         loop.execute(() -> {
@@ -260,7 +271,7 @@ final class PeerLink implements ConnectionHandler {
 
     private void greet() {
         Connection greeted = connection;
-        PeerHelloRequest hello = dialer.hello(login).build();
+        PeerHelloRequest hello = dialer.hello(login).stamps(lanes == null ? List.of() : dialer.stamps()).build();
         calls.<PeerHelloResponse>start(() -> greeted, ApiKey.PEER_HELLO, (short) 0, hello, PeerReception.SILENCE_MS)
                 .whenComplete((answer, failure) -> {
                     if (connection == greeted && !laneBroke && !stopped) {
@@ -291,8 +302,11 @@ final class PeerLink implements ConnectionHandler {
                     + ", and the cluster uses " + identity.clusterFormat().getAsInt()
                     + "; install a newer release there");
             connection.close();
+        } else if (!dialer.checkStamps(answer)) {
+            connection.close();
         } else {
             peerFormat = answer.highestFormat();
+            cancelTimer();
             timer = loop.schedule(this::greet, GREETING_MS);
             if (lanes == null) {
                 incarnation = answer.incarnation();
@@ -323,6 +337,7 @@ final class PeerLink implements ConnectionHandler {
         lastFailure = "";
         LOG.info("Link to {} is up", name);
         listener.connected(nodeId, incarnation);
+        publishStamps();
     }
 
     private void cancelTimer() {

@@ -94,6 +94,11 @@ public final class PeerLinks implements Peers {
         return reception.callers();
     }
 
+    /** Sends {@link StampExchange#published} on every link that is up. Any thread. */
+    public void publishStamps() {
+        links.values().forEach(PeerLink::publishStamps);
+    }
+
     @Override
     public void listen(Listener listener) {
         this.listener = listener;

@@ -2,10 +2,12 @@ package io.flotilla.broker.peer;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
+import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
 import java.util.Objects;
+import java.util.List;
 import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -121,6 +123,10 @@ final class PeerReception {
         if (hello.clusterId() != null && identity.clusterId().get() == null) {
             callersCluster = hello.clusterId();
         }
+        List<DirectoryStamp> stamps = hello.stamps().stream()
+                .map(stamp -> new DirectoryStamp(stamp.directory(), stamp.run(), stamp.count()))
+                .toList();
+        identity.stamps().remember(guest.nodeId, stamps);
         greeted.greeted(guest.nodeId, guest.incarnation);
         return new Accepted(guest);
     }
@@ -176,6 +182,9 @@ final class PeerReception {
             answer.errorCode(rejected.error().code()).errorMessage(rejected.message());
         } else if (verdict instanceof Accepted accepted) {
             answer.session(accepted.guest().session);
+            answer.stamps(identity.stamps().stampsOf(accepted.guest().nodeId).stream()
+                    .map(stamp -> new PeerHelloResponse.Stamp(stamp.directory(), stamp.run(), stamp.count()))
+                    .toList());
         }
     }
 

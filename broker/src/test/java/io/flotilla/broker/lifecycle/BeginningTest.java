@@ -24,7 +24,7 @@ class BeginningTest {
                 new MemoryFileSystem(), Path.of("/a"), new MetaProperties("c", 1, new UUID(2, 0)), Runnable::run);
         LogDirectories directories =
                 new LogDirectories(List.of(here), List.of(new LogDirectories.Unusable(Path.of("/b"), "broken")));
-        Beginning beginning = new Beginning(1, DISK_LOST_AT, List.of());
+        Beginning beginning = new Beginning(1, DISK_LOST_AT, -1, List.of());
         List<Integer> alone = List.of(1);
         assertThat(beginning.obstacle(Assignment.original(alone, DISK_LOST_AT + 1), LOG, directories))
                 .isNull();

@@ -2,6 +2,7 @@ package io.flotilla.log.dir;
 
 import io.flotilla.log.LogRules;
 import io.flotilla.log.PacedRemovals;
+import io.flotilla.log.counter.DirectoryCounter;
 import io.flotilla.log.flush.BackgroundPace;
 import io.flotilla.log.flush.DirectorySync;
 import io.flotilla.log.flush.DiskLoad;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * meta.properties       whose directory this is
  * .lock                 held while it is open       .last-stop  how it was closed, once it is
  * .registered           since when it has been its broker's       .moves  replicas that are to move between directories
+ * .counter              shows a rollback of this directory, or of a peer's
  * hard-state.journal    term and vote of every group
  * redo-0.journal, redo-1.journal  small appends that their segments have not been synced for
  * TOPIC-PARTITION/      a log: partition.metadata, and for each segment .log, .index, .timeindex; .snapshot files
@@ -68,6 +70,7 @@ public final class LogDirectory {
     private final PacedRemovals removals;
     private LogInventory inventory;
     private StopNote stop;
+    private DirectoryCounter counter;
     private DirectoryLogs logs;
     private volatile HardStateJournal journal;
 
@@ -141,6 +144,7 @@ public final class LogDirectory {
 
     private void recover(MetaProperties expected) throws IOException {
         boolean used = identity.check(expected);
+        counter = new DirectoryCounter(files, path, () -> identity.get().directoryId());
         stop = new StopNote(files, path);
         inventory = new LogInventory(files, path, removals);
         logs = new DirectoryLogs(this, inventory, open, stop, redo, removals, newNames);
@@ -221,6 +225,16 @@ public final class LogDirectory {
     /** What its broker wants to find again here. */
     public DirectoryNotes notes() {
         return notes;
+    }
+
+    /** Shows whether this directory has been rolled back. */
+    public DirectoryCounter counter() {
+        return counter;
+    }
+
+    /** A number that grows while logs or votes are written. Does not block. */
+    public long flushRounds() {
+        return flusher.rounds();
     }
 
     /** Terms and votes of the groups whose logs are here; null as long as there is no room. */
@@ -388,6 +402,7 @@ public final class LogDirectory {
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> closed = journal == null ? CompletableFuture.completedFuture(null) : journal.close();
         return closed.handle((done, failure) -> {
+            closeCounter();
             boolean isBarred = barClosedLogs();
             if (isBarred
                     && journal != null
@@ -403,6 +418,16 @@ public final class LogDirectory {
             freeLock();
             return null;
         });
+    }
+
+    private void closeCounter() {
+        try {
+            if (journal != null && failure() == null) {
+                counter.close();
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot write the counter of {}: {}", path, e.toString());
+        }
     }
 
     private boolean barClosedLogs() {

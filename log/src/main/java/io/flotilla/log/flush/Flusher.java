@@ -55,6 +55,7 @@ public final class Flusher {
     /** Bytes that logs have yet to write. */
     private final AtomicLong queuedBytes = new AtomicLong();
 
+    private final AtomicLong rounds = new AtomicLong();
     private final AtomicBoolean running = new AtomicBoolean();
     /** Somebody has waited for a round since the last one began. */
     private volatile boolean awaited;
@@ -163,6 +164,11 @@ public final class Flusher {
         return queuedBytes.get();
     }
 
+    /** How many rounds have begun. */
+    public long rounds() {
+        return rounds.get();
+    }
+
     /** What the rounds have measured. Does not block. */
     public DiskLoad load() {
         return meter.load();
@@ -238,6 +244,7 @@ public final class Flusher {
             targets.forEach(target -> target.dirty.set(false));
             boolean sharing = redo != null && failure.get() == null && shared.take(targets, redo);
             if (sharing || !targets.isEmpty()) {
+                rounds.incrementAndGet();
                 meter.beginRound(queue.plannedBytes(), queue.leftWork());
                 Round round = new Round(sharing, targets);
                 int helpers = Math.min(concurrency, round.parts()) - 1;

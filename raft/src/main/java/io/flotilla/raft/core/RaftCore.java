@@ -237,6 +237,11 @@ public final class RaftCore {
         return following.isInstalling() ? "a snapshot is about to take the place of its log" : null;
     }
 
+    /** The host has learned that this replica's disk lost votes or entries before it opened; see {@link DurableState#forgetful}. */
+    public void forget() {
+        roles.forget();
+    }
+
     /** The followers of this leader that lost what they had promised (see {@link DurableState#forgetful}). */
     public NodeSet forgetfulPeers() {
         return leading.forgetful();

@@ -88,6 +88,19 @@ final class Roles {
         return true;
     }
 
+    /** See {@link RaftCore#forget}. */
+    void forget() {
+        if (replica.isLeader()) {
+            resign();
+        }
+        if (replica.role() != Role.FOLLOWER) {
+            becomeFollower(replica.term(), RaftCore.NO_NODE);
+        }
+        election.closePolls();
+        replica.forget();
+        following.acknowledge();
+    }
+
     /** Starts a term with this replica as candidate (Raft 5.2). */
     void startTerm(boolean isTransfer) {
         reads.stop();

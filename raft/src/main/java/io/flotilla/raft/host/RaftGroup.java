@@ -127,6 +127,16 @@ public final class RaftGroup {
         return result;
     }
 
+    /** Gives up this replica's vote until a leader readmits it; see {@link RaftCore#forget}. */
+    public void forget() {
+        input(core::forget);
+    }
+
+    /** How many voters this replica's newest configuration has. */
+    public int voterCount() {
+        return core.configuration().allVoters().size();
+    }
+
     /** Says who is to lead once this leader has lost its vote; see {@link RaftCore#nameSuccessor}. */
     public void nameSuccessor(int node) {
         core.nameSuccessor(node);

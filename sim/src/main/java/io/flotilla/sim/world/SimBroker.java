@@ -263,6 +263,12 @@ public final class SimBroker {
                                 failure -> failure != null && failure.message().contains(UNREADABLE_END));
     }
 
+    /** A broker that learns of a rollback after it has opened its replicas stops. */
+    private boolean isRolledBack() {
+        return broker.replicas().directories().opened().stream()
+                .anyMatch(directory -> directory.counter().isRolledBack());
+    }
+
     /** The process has ended by itself. */
     private void exited(SimProcess ended) {
         world.after(0, () -> {
@@ -271,7 +277,7 @@ public final class SimBroker {
                 // So does one that cannot read the end of its metadata log.
                 boolean couldNotRead = (hasFailedToRead() && !isReady()) || hasUnreadableMetadata();
                 boolean isRetired = decommissioned.getAsBoolean();
-                if (!stopping && !isRetired && hasGoodDisk() && !couldNotRead && disk.shortages() == shortagesBefore) {
+                if (!stopping && !isRetired && !isRolledBack() && hasGoodDisk() && !couldNotRead && disk.shortages() == shortagesBefore) {
                     world.fail(name() + " has stopped though nobody told it to", null);
                 }
                 world.note(name() + " has stopped");
