@@ -309,18 +309,22 @@ public final class Broker {
         }
         if (!settling && image.isRegistered(config.nodeId(), parts.incarnation())) {
             settling = true;
-            parts.rollbacks().beforeLogsOpen().thenCompose(marked -> parts.replicas().settle(image)).whenComplete((nothing, failure) -> {
-                if (failure != null) {
-                    giveUp("Failed to reconcile log directories with cluster metadata: " + failure);
-                } else if (!stopping) {
-                    readiness.current();
-                    // First the one by which logs were found to be wanted: what was deleted since is deleted as a
-                    // replica is.
-                    apply(image);
-                    apply(parts.metadata().image());
-                    components.metadataLoaded();
-                }
-            });
+            parts.rollbacks()
+                    .beforeLogsOpen()
+                    .thenCompose(marked -> parts.replicas().settle(image))
+                    .whenComplete((nothing, failure) -> {
+                        if (failure != null) {
+                            giveUp("Failed to reconcile log directories with cluster metadata: " + failure);
+                        } else if (!stopping) {
+                            readiness.current();
+                            // First the one by which logs were found to be wanted: what was deleted since is deleted as
+                            // a
+                            // replica is.
+                            apply(image);
+                            apply(parts.metadata().image());
+                            components.metadataLoaded();
+                        }
+                    });
         }
         if (readiness.isCurrent()) {
             components.metadataChanged(image);

@@ -113,8 +113,8 @@ class RestoredVolumeTest {
             lostUntil = counter(2).lostUntil();
         }
 
-        losePower(1, 2);
-        start(2);
+        losePower(1, 2, 3);
+        start(2, 3);
         write("t");
         assertThat(counter(2).lostUntil()).isEqualTo(lostUntil);
     }
@@ -242,12 +242,15 @@ class RestoredVolumeTest {
     private void awaitReplicated(String topic, int replicas, long end) {
         cluster.run(2_000);
         cluster.runUntil(() -> inSync(METADATA) == 3 && inSync(topic) == replicas);
-        assertThat(replica(cluster.leaderOf(topic + "-0"), topic).logEndOffset()).isEqualTo(end);
+        assertThat(replica(cluster.leaderOf(topic + "-0"), topic).logEndOffset())
+                .isEqualTo(end);
     }
 
     private int inSync(String topic) {
         int leader = cluster.leaderOf(topic + "-0");
-        return leader == 0 ? 0 : replica(leader, topic).group().core().inSyncReplicas().size();
+        return leader == 0
+                ? 0
+                : replica(leader, topic).group().core().inSyncReplicas().size();
     }
 
     private void handMetadataToThird() {
@@ -270,9 +273,7 @@ class RestoredVolumeTest {
         Replica leader = replica(cluster.leaderOf(topic + "-0"), topic);
         RecordBatchBuilder batch = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT);
         batch.append(-1, "key", "value");
-        CompletableFuture<Long> appended = new CompletableFuture<>();
-        leader.loop().execute(() -> leader.append(batch.build()).thenAccept(appended::complete));
-        cluster.await(appended);
+        cluster.await(CompletableFuture.completedFuture(batch.build()).thenComposeAsync(leader::append, leader.loop()));
         return leader.logEndOffset();
     }
 
@@ -309,7 +310,13 @@ class RestoredVolumeTest {
     }
 
     private DirectoryCounter counter(int id) {
-        return cluster.broker(id).broker().replicas().directories().opened().get(0).counter();
+        return cluster.broker(id)
+                .broker()
+                .replicas()
+                .directories()
+                .opened()
+                .get(0)
+                .counter();
     }
 
     private Replica replica(int broker, String topic) {

@@ -156,9 +156,11 @@ public final class BrokerParts {
         this.clusterId = directories.clusterId();
         this.incarnation = environment.random().newGenerator().nextLong();
         int nodeId = config.nodeId();
-        this.counters = new DirectoryCounters(directories, incarnation, environment.clock(), this::rollbacks, () -> peerLinks().publishStamps());
-        PeerIdentity identity =
-                new PeerIdentity(nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion, counters);
+        this.counters =
+                new DirectoryCounters(directories, incarnation, environment.clock(), this::rollbacks, () -> peerLinks()
+                        .publishStamps());
+        PeerIdentity identity = new PeerIdentity(
+                nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion, counters);
         this.peers = new PeerLinks(identity, environment, metrics);
         this.shards = new Shards(
                 nodeId,
@@ -314,7 +316,10 @@ public final class BrokerParts {
         TopicConfig metadataConfig = topicConfigs.of(own, layers(MetadataImage.EMPTY));
         return metadataBirth
                 .members()
-                .thenComposeAsync(members -> replicas.openMetadata(members, metadataConfig).thenApply(rollbacks::metadataOpened), loop);
+                .thenComposeAsync(
+                        members ->
+                                replicas.openMetadata(members, metadataConfig).thenApply(rollbacks::metadataOpened),
+                        loop);
     }
 
     /** The cluster has told its id: the log directories belong to it from now on. */

@@ -25,7 +25,8 @@ record Beginning(int nodeId, long lostUntil, long rolledBackUntil, Collection<UU
      *     has not
      */
     static Beginning of(int nodeId, MetadataImage image, long deletedUntil, long rolledBackUntil) {
-        return new Beginning(nodeId, Math.max(image.diskLostAt(nodeId), deletedUntil), rolledBackUntil, image.directories(nodeId));
+        return new Beginning(
+                nodeId, Math.max(image.diskLostAt(nodeId), deletedUntil), rolledBackUntil, image.directories(nodeId));
     }
 
     /**

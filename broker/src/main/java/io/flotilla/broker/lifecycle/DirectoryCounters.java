@@ -40,7 +40,11 @@ public final class DirectoryCounters implements StampExchange {
      * @param onPublished runs on any thread when {@link #published} has changed
      */
     public DirectoryCounters(
-            LogDirectories directories, long run, Clock clock, Supplier<RollbackWatch> rollbacks, Runnable onPublished) {
+            LogDirectories directories,
+            long run,
+            Clock clock,
+            Supplier<RollbackWatch> rollbacks,
+            Runnable onPublished) {
         this.directories = directories;
         this.writers = directories.opened().stream().map(Writer::new).toList();
         this.run = run;
@@ -90,7 +94,8 @@ public final class DirectoryCounters implements StampExchange {
 
     @Override
     public void remember(int caller, List<DirectoryStamp> stamps) {
-        List<Long> knownRuns = stampsOf(caller).stream().map(DirectoryStamp::run).toList();
+        List<Long> knownRuns =
+                stampsOf(caller).stream().map(DirectoryStamp::run).toList();
         directories.opened().forEach(directory -> directory.counter().remember(caller, stamps));
         // A restart is stored at once, because a rolling restart may stop this broker next.
         if (stamps.stream().anyMatch(stamp -> !knownRuns.contains(stamp.run()))) {

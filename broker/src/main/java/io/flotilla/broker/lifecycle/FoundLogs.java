@@ -75,7 +75,10 @@ public final class FoundLogs {
         this.image = image;
         this.mayHaveKnownMore = mayHaveKnownMore;
         this.logBursts = logBursts;
-        this.rolledBack = directories.working().filter(directory -> directory.counter().isRolledBack()).toList();
+        this.rolledBack = directories
+                .working()
+                .filter(directory -> directory.counter().isRolledBack())
+                .toList();
     }
 
     /** @throws UncheckedIOException when it cannot be told now what becomes of them, because no files can be opened */
@@ -291,12 +294,15 @@ public final class FoundLogs {
     /** One of two replicas does: the other has every committed entry, and can veto any leader. The log must know of that pair. */
     private boolean keepsVote(LogDirectory directory, LogId log) {
         TopicInfo topic = image.topic(log.topicId());
-        if (topic == null || !topic.hasPartition(log.partition()) || holders(log).size() > 1) {
+        if (topic == null
+                || !topic.hasPartition(log.partition())
+                || holders(log).size() > 1) {
             return false;
         }
         Assignment assignment = assignment(log);
         return assignment.isFoundingPair()
-                || (assignment.isPair() && assignment.offset() <= directory.counter().metadataOffset());
+                || (assignment.isPair()
+                        && assignment.offset() <= directory.counter().metadataOffset());
     }
 
     // ---- copies

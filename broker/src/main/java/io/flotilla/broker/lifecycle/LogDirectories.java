@@ -286,7 +286,10 @@ public final class LogDirectories {
 
     /** The metadata offset before which a working directory may have held logs that a rollback removed, or -1. */
     long rolledBackUntil() {
-        return working().mapToLong(directory -> directory.counter().lostUntil()).max().orElse(-1);
+        return working()
+                .mapToLong(directory -> directory.counter().lostUntil())
+                .max()
+                .orElse(-1);
     }
 
     /** Whether a log was in a working directory and is in none now. */

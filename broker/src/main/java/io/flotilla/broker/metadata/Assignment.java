@@ -131,7 +131,9 @@ public record Assignment(
 
     /** Whether the partition {@link #isPair}, on the two brokers that it began on and has never left. */
     public boolean isFoundingPair() {
-        return isPair() && founding.replicas().size() == 2 && founding.faithful().size() == 2;
+        return isPair()
+                && founding.replicas().size() == 2
+                && founding.faithful().size() == 2;
     }
 
     /** The elements of the first that are not in the second, in order. */

@@ -14,4 +14,9 @@ import java.util.function.Supplier;
  * @param stamps shows that this broker's log directories have not been rolled back
  */
 public record PeerIdentity(
-        int nodeId, long incarnation, Supplier<String> clusterId, int highestFormat, IntSupplier clusterFormat, StampExchange stamps) {}
+        int nodeId,
+        long incarnation,
+        Supplier<String> clusterId,
+        int highestFormat,
+        IntSupplier clusterFormat,
+        StampExchange stamps) {}

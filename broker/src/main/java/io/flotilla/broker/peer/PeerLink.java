@@ -271,7 +271,9 @@ final class PeerLink implements ConnectionHandler {
 
     private void greet() {
         Connection greeted = connection;
-        PeerHelloRequest hello = dialer.hello(login).stamps(lanes == null ? List.of() : dialer.stamps()).build();
+        PeerHelloRequest hello = dialer.hello(login)
+                .stamps(lanes == null ? List.of() : dialer.stamps())
+                .build();
         calls.<PeerHelloResponse>start(() -> greeted, ApiKey.PEER_HELLO, (short) 0, hello, PeerReception.SILENCE_MS)
                 .whenComplete((answer, failure) -> {
                     if (connection == greeted && !laneBroke && !stopped) {

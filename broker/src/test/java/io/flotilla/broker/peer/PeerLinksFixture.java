@@ -76,8 +76,8 @@ abstract class PeerLinksFixture {
 
         Broker(int nodeId, long incarnation, int highestFormat) {
             this.nodeId = nodeId;
-            PeerIdentity identity =
-                    new PeerIdentity(nodeId, incarnation, () -> clusterId, highestFormat, () -> clusterFormat, new NoStamps());
+            PeerIdentity identity = new PeerIdentity(
+                    nodeId, incarnation, () -> clusterId, highestFormat, () -> clusterFormat, new NoStamps());
             this.links = new PeerLinks(identity, environment(), new Metrics());
             links.listen(this);
             brokers.add(this);

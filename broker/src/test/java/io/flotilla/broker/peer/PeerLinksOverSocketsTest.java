@@ -59,7 +59,10 @@ class PeerLinksOverSocketsTest {
             Metrics metrics = new Metrics();
             network = new NettyNetwork(scheduler, NetworkLimits.DEFAULT, metrics);
             Environment environment = new Environment(new SystemClock(), scheduler, network, null, new SystemRandom());
-            links = new PeerLinks(new PeerIdentity(nodeId, nodeId * 11L, () -> null, 1, () -> 1, new NoStamps()), environment, metrics);
+            links = new PeerLinks(
+                    new PeerIdentity(nodeId, nodeId * 11L, () -> null, 1, () -> 1, new NoStamps()),
+                    environment,
+                    metrics);
             links.listen(this);
         }
 

@@ -58,8 +58,10 @@ final class CounterFile {
             LOG.warn("{} is corrupt, so other brokers may report its directory as rolled back", file);
             return CounterState.EMPTY;
         }
-        CounterState newest = Collections.max(intact, Comparator.comparingLong(Slot::sequence)).state();
-        boolean mayLackLastWrite = intact.size() == 1 && !newest.history().runs().isEmpty();
+        CounterState newest = Collections.max(intact, Comparator.comparingLong(Slot::sequence))
+                .state();
+        boolean mayLackLastWrite =
+                intact.size() == 1 && !newest.history().runs().isEmpty();
         return mayLackLastWrite ? newest.advance(newest.history().lastRun().id(), -1) : newest;
     }
 
@@ -91,7 +93,13 @@ final class CounterFile {
         slot.putInt(0, checksum(slot)).clear();
         if (bytes != slotBytes || !overwrite(slot)) {
             slotBytes = 0;
-            SmallFiles.replace(files, file, ByteBuffer.allocate(2 * bytes).put(slot.duplicate()).put(slot).flip());
+            SmallFiles.replace(
+                    files,
+                    file,
+                    ByteBuffer.allocate(2 * bytes)
+                            .put(slot.duplicate())
+                            .put(slot)
+                            .flip());
             slotBytes = bytes;
         }
         sequence++;

@@ -8,6 +8,7 @@ import io.flotilla.log.flush.DirectorySync;
 import io.flotilla.log.flush.DiskLoad;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.GuardedFiles;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.OpenFiles;
 import io.flotilla.log.fs.SmallFiles;
@@ -55,6 +56,7 @@ public final class LogDirectory {
     /** Files of closed segments, and of their indexes, that stay open for readers. */
     private static final int MOST_OPEN_FILES = 512;
 
+    private final GuardedFiles guard;
     private final OpenFiles files;
     private final Path path;
     private final Executor blocking;
@@ -83,7 +85,8 @@ public final class LogDirectory {
             LongSupplier nanoTime,
             LogRules rules)
             throws IOException {
-        this.files = new OpenFiles(files, MOST_OPEN_FILES);
+        this.guard = new GuardedFiles(files, path);
+        this.files = new OpenFiles(guard, MOST_OPEN_FILES);
         this.path = path;
         this.blocking = blocking;
         this.identity = new DirectoryIdentity(this.files, path);
@@ -292,12 +295,13 @@ public final class LogDirectory {
     }
 
     /**
-     * Looks how much space is left, has what waited for space written if there is some, and removes the next part of what is to
+     * Checks that the open files still exist. Looks how much space is left, has what waited for space written if there is some, and removes the next part of what is to
      * be removed. Of a directory that has failed, notes only that. To be called about every second.
      *
      * @param minFreeBytes with less the directory is {@link #isShortOfSpace}
      */
     public void upkeep(long minFreeBytes) throws IOException {
+        verifyFiles();
         if (failure() != null) {
             noteFailure(failure());
             return;
@@ -309,6 +313,16 @@ public final class LogDirectory {
         }
         stop.noteRecovered();
         removals.tick();
+    }
+
+    private void verifyFiles() {
+        try {
+            if (failure() == null) {
+                guard.verify();
+            }
+        } catch (IOException e) {
+            fail("its files changed under the running broker", e);
+        }
     }
 
     /** Whether no records should be appended that users can send again later. Does not block. */

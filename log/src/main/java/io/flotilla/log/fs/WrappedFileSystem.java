@@ -32,6 +32,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     }
 
     @Override
+    public Object fileKey(Path path) throws IOException {
+        return files.fileKey(path);
+    }
+
+    @Override
     public long lastModifiedMs(Path file) throws IOException {
         return files.lastModifiedMs(file);
     }

@@ -54,6 +54,16 @@ final class ActiveFile {
         return Objects.requireNonNull(handle);
     }
 
+    /** Like {@link #open}, for an append. Fails if another program has deleted or truncated the segment while it was closed. */
+    FileHandle openToAppend(long segment, long position) throws IOException {
+        boolean wasClosed = baseOffset != segment;
+        FileHandle opened = open(segment);
+        if (wasClosed && position > 0 && opened.size() < position) {
+            throw new IOException("The active segment in " + files.directory() + " was deleted or truncated");
+        }
+        return opened;
+    }
+
     /** Closes the file, if one is open, without a sync. */
     void close() throws IOException {
         if (handle != null) {

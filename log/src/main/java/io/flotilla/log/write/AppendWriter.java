@@ -60,7 +60,7 @@ final class AppendWriter {
         if (file.unsyncedBytes() == 0) {
             unsyncedStart = first.start();
         }
-        group.write(file.open(first.segment().baseOffset()));
+        group.write(file.openToAppend(first.segment().baseOffset(), first.position()));
         file.addUnsynced(group.bytes());
         unsyncedEntries += group.entries();
         lastWritten = group.lastComplete(lastWritten);

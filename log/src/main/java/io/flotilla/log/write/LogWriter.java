@@ -343,7 +343,11 @@ public final class LogWriter extends RedoTarget {
             group.add((Append) next);
         }
         try {
-            group.write(file.open(group.first().segment().baseOffset()), frame, id);
+            group.write(
+                    file.openToAppend(
+                            group.first().segment().baseOffset(), group.first().position()),
+                    frame,
+                    id);
             return true;
         } catch (UnreadableEndException e) {
             stopAlone(e);

@@ -277,7 +277,12 @@ public final class SimBroker {
                 // So does one that cannot read the end of its metadata log.
                 boolean couldNotRead = (hasFailedToRead() && !isReady()) || hasUnreadableMetadata();
                 boolean isRetired = decommissioned.getAsBoolean();
-                if (!stopping && !isRetired && !isRolledBack() && hasGoodDisk() && !couldNotRead && disk.shortages() == shortagesBefore) {
+                if (!stopping
+                        && !isRetired
+                        && !isRolledBack()
+                        && hasGoodDisk()
+                        && !couldNotRead
+                        && disk.shortages() == shortagesBefore) {
                     world.fail(name() + " has stopped though nobody told it to", null);
                 }
                 world.note(name() + " has stopped");

@@ -46,6 +46,11 @@ final class MountedDisk implements FileSystem {
     }
 
     @Override
+    public Object fileKey(Path path) throws IOException {
+        return disk.filesOf(path).fileKey(path);
+    }
+
+    @Override
     public long lastModifiedMs(Path file) throws IOException {
         return disk.filesOf(file).lastModifiedMs(file);
     }

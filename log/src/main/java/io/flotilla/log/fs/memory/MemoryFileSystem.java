@@ -270,6 +270,11 @@ public final class MemoryFileSystem implements FileSystem {
     }
 
     @Override
+    public synchronized Object fileKey(Path path) throws IOException {
+        return exists(path) ? find(path) : null;
+    }
+
+    @Override
     public synchronized long lastModifiedMs(Path file) throws IOException {
         return file(file).modifiedMs;
     }
