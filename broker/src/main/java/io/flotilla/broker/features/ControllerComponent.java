@@ -38,6 +38,7 @@ import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.LogId;
@@ -81,7 +82,8 @@ public final class ControllerComponent implements Component {
                 parts.environment().random().newGenerator(),
                 parts.directories()::logs,
                 parts.directories().ignoreCase());
-        if (isFirstAfterRecovery(parts.metadataReplica().log(), term)) {
+        Replica replica = parts.metadataReplica();
+        if (replica != null && isFirstAfterRecovery(replica.log(), term)) {
             controller.pauseCleanupWhenLoaded(timers);
         }
         return controller;
