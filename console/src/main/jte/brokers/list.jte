@@ -3,5 +3,8 @@
 @param Visit visit
 @param ClusterSummary model
 @template.brokers.section(visit = visit, title = "Brokers", content = @`
-  <div class="stack" id="brokers" data-live="3000">@template.overview.brokers(cluster = model)</div>
+  <div class="stack" id="brokers" data-live="3000">
+    @template.overview.brokers(cluster = model)
+    @if(model.brokers().size() > 1)@template.brokers.links(cluster = model)@endif
+  </div>
 `)

@@ -122,6 +122,9 @@ class OperatorCommandsTest extends CommandFixture {
         assertThat(setting.get("value").asText()).isEqualTo("1000000");
         assertThat(setting.get("source").asText()).isEqualTo("cluster");
         prints(0, "cluster config get", "inter.broker.secret", "[hidden]");
+
+        prints(0, "cluster config set log.cleanup.paused=true", "for all brokers");
+        awaitHealth(3, "Retention and compaction are paused");
     }
 
     @Test

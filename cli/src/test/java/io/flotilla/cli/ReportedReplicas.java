@@ -86,7 +86,7 @@ public final class ReportedReplicas {
 
     public SortedMap<Integer, Report> reports() {
         SortedMap<Integer, Report> reports = new TreeMap<>();
-        unreachable.forEach((id, why) -> reports.put(id, new Report.Unreachable(why)));
+        unreachable.forEach((id, why) -> reports.put(id, new Report.Unreachable(why, true)));
         replicas.forEach((id, replica) -> reports.put(
                 id,
                 new Report.Answered(DescribeReplicasResponse.builder()

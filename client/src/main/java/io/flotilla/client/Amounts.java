@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
@@ -40,5 +41,20 @@ public final class Amounts {
     /** For a noun whose plural is not formed with an s. */
     public static String count(long count, String singular, String plural) {
         return count + " " + (count == 1 ? singular : plural);
+    }
+
+    /** {@code broker 1}, {@code brokers 1 and 2}, {@code brokers 1, 2 and 3}. */
+    public static String brokers(Collection<Integer> ids) {
+        return (ids.size() == 1 ? "broker " : "brokers ") + ids(ids);
+    }
+
+    /** {@code 1}, {@code 1 and 2}, {@code 1, 2 and 3}. */
+    public static String ids(Collection<Integer> ids) {
+        List<String> words = ids.stream().map(String::valueOf).toList();
+        if (words.size() < 2) {
+            return String.join("", words);
+        }
+        int last = words.size() - 1;
+        return String.join(", ", words.subList(0, last)) + " and " + words.get(last);
     }
 }

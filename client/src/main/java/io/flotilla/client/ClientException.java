@@ -7,22 +7,30 @@ public final class ClientException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode error;
-    private final boolean tlsFailure;
+    private final Transport transport;
 
     /** Null unless this is a denial of a known right. */
     private final transient Denial denial;
 
+    /** What failed below the protocol, which has no error codes for it. */
+    private enum Transport {
+        TLS,
+        REFUSED,
+        TIMEOUT,
+        OTHER
+    }
+
     private record Denial(String doing, String user, Right right) {}
 
     private ClientException(ErrorCode error, String message) {
-        this(error, message, false, null);
+        this(error, message, Transport.OTHER, null);
     }
 
-    private ClientException(ErrorCode error, String message, boolean tlsFailure, Denial denial) {
+    private ClientException(ErrorCode error, String message, Transport transport, Denial denial) {
         super(message, null, false, false);
         this.denial = denial;
         this.error = error;
-        this.tlsFailure = tlsFailure;
+        this.transport = transport;
     }
 
     /** The broker answered with an error. */
@@ -44,7 +52,7 @@ public final class ClientException extends RuntimeException {
      */
     public static ClientException denied(String doing, String user, Right right) {
         String message = doing + ": not authorized: " + right.lackedBy(user) + " (" + right.denial() + ")";
-        return new ClientException(right.denial(), message, false, new Denial(doing, user, right));
+        return new ClientException(right.denial(), message, Transport.OTHER, new Denial(doing, user, right));
     }
 
     /**
@@ -68,6 +76,24 @@ public final class ClientException extends RuntimeException {
         return new ClientException(ErrorCode.NETWORK_EXCEPTION, message);
     }
 
+    /** A {@link #network} failure in which the host refused the connection, as it does when no process listens. */
+    public static ClientException refused(String message) {
+        return new ClientException(ErrorCode.NETWORK_EXCEPTION, message, Transport.REFUSED, null);
+    }
+
+    public boolean isRefused() {
+        return transport == Transport.REFUSED;
+    }
+
+    /** A {@link #network} failure in which a response did not arrive in time. */
+    public static ClientException timeout(String message) {
+        return new ClientException(ErrorCode.NETWORK_EXCEPTION, message, Transport.TIMEOUT, null);
+    }
+
+    public boolean isTimeout() {
+        return transport == Transport.TIMEOUT;
+    }
+
     /** The broker refused the client's identity, or the client the broker's. Never retried. */
     public static ClientException authentication(String message) {
         return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message);
@@ -75,12 +101,12 @@ public final class ClientException extends RuntimeException {
 
     /** An {@link #authentication} failure that a certificate caused, not a password. */
     public static ClientException tls(String message) {
-        return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message, true, null);
+        return new ClientException(ErrorCode.SASL_AUTHENTICATION_FAILED, message, Transport.TLS, null);
     }
 
     /** Whether one side refused the other's certificate. */
     public boolean isTlsFailure() {
-        return tlsFailure;
+        return transport == Transport.TLS;
     }
 
     private static boolean isDenial(ErrorCode error) {

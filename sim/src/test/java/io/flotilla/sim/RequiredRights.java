@@ -38,6 +38,7 @@ import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBalanceRequest;
+import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeClientsRequest;
@@ -678,6 +679,11 @@ final class RequiredRights {
                                 .resourceType(ResourceType.TOPIC.code())
                                 .resourceName("t")
                                 .build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "DescribeBrokerStatus",
+                        (topic, version) ->
+                                DescribeBrokerStatusRequest.builder().build(),
                         cluster(DESCRIBE)),
                 row(
                         "DescribeMemory",

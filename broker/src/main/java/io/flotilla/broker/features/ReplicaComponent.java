@@ -12,6 +12,7 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.monitor.DescribeBrokerStatusHandler;
 import io.flotilla.broker.request.Handler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,13 @@ public final class ReplicaComponent implements Component {
                         replicas, parts.environment().scheduler().blocking()),
                 new RangeChecksumHandler(
                         replicas, parts.environment().scheduler().blocking()),
+                new DescribeBrokerStatusHandler(
+                        parts.config().nodeId(),
+                        parts.metadata(),
+                        parts.shards(),
+                        parts.peers(),
+                        parts.fitness(),
+                        () -> parts.layers(parts.metadata().image()).value(LogProperties.CLEANUP_PAUSED)),
                 new DescribeReplicasHandler(
                         parts.config().nodeId(),
                         parts.metadata(),

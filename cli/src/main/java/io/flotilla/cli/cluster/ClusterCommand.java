@@ -125,19 +125,25 @@ public final class ClusterCommand implements Runnable {
 
     /** Only a local cluster has known process ids and uptimes. */
     private int remoteStatus(ConnectionOptions options, boolean json) {
-        List<ClusterState.Broker> brokers;
+        ClusterState cluster;
         try (KafkaClient client = options.connect()) {
-            brokers = ClusterInspector.inspectBriefly(client).brokers();
+            cluster = ClusterInspector.inspectBriefly(client);
         }
         Listing listing = statusListing();
-        brokers.forEach(broker -> listing.row(broker.id(), null, broker.address(), state(broker), null));
+        cluster.brokers()
+                .forEach(broker -> listing.row(broker.id(), null, broker.address(), state(cluster, broker), null));
         listing.print(out(), json);
-        return brokers.stream().map(ClusterCommand::state).allMatch(READY::equals) ? 0 : 1;
+        return cluster.brokers().stream()
+                        .allMatch(broker -> state(cluster, broker).equals(READY))
+                ? 0
+                : 1;
     }
 
     /** A broker that did not answer has reported no disks. */
-    private static String state(ClusterState.Broker broker) {
-        return !broker.alive() ? "down" : broker.disks().isEmpty() ? "not ready" : READY;
+    private static String state(ClusterState cluster, ClusterState.Broker broker) {
+        return !broker.alive()
+                ? "down"
+                : broker.disks().isEmpty() || cluster.isCutOff(broker.id()) ? "not ready" : READY;
     }
 
     private static Listing statusListing() {

@@ -67,7 +67,9 @@ final class DebugBundle implements AutoCloseable {
 
     private void addBroker(KafkaClient client, ClusterState.Broker broker) throws IOException {
         String dir = "broker-" + broker.id() + "/";
-        addJson(dir + "state.json", tree(broker));
+        Map<String, @Nullable Object> state = fields(broker);
+        state.put("alive", broker.alive());
+        addJson(dir + "state.json", state);
         List<BrokerConfigs.Setting> settings;
         try {
             settings = new BrokerConfigs(client).describe(broker.id());
@@ -129,9 +131,10 @@ final class DebugBundle implements AutoCloseable {
         if (value instanceof Collection<?> items) {
             return items.stream().map(DebugBundle::tree).toList();
         }
-        if (!(value instanceof Record)) {
-            return value;
-        }
+        return value instanceof Record record ? fields(record) : value;
+    }
+
+    private static Map<String, @Nullable Object> fields(Record value) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         for (RecordComponent component : value.getClass().getRecordComponents()) {
             try {

@@ -100,8 +100,11 @@ final class HealthCommand implements Callable<Integer> {
                     + state.unread().get(0));
         } else {
             out().printf(
-                            "Do not stop broker %d now: %s would have too few in-sync replicas (%s)%n",
-                            broker, state.count(check.partitions()), some(check.partitions()));
+                            "Do not stop broker %d now: %s would have too few in-sync replicas%s (%s)%n",
+                            broker,
+                            state.count(check.partitions()),
+                            state.links().connectsAll(state.running()) ? "" : " that reach each other",
+                            some(check.partitions()));
         }
         return check.safe() ? 0 : DEGRADED;
     }
@@ -117,7 +120,7 @@ final class HealthCommand implements Callable<Integer> {
                                 ? null
                                 : state.metadata().leader(),
                 "brokers", state.brokers().size(),
-                "brokersUp", up(state).size(),
+                "brokersUp", state.running().size(),
                 "partitions", state.partitions().size(),
                 "canStop", stoppable(state),
                 "findings",
@@ -138,7 +141,7 @@ final class HealthCommand implements Callable<Integer> {
         out.printf(
                 "The cluster is %s: %d of %s up, %s.%n",
                 Json.name(health.status()),
-                up(state).size(),
+                state.running().size(),
                 Amounts.count(state.brokers().size(), "broker"),
                 Amounts.count(state.partitions().size(), "partition"));
         for (Finding finding : health.findings()) {
@@ -155,15 +158,10 @@ final class HealthCommand implements Callable<Integer> {
                         : "Any one of these brokers can be stopped now: " + stoppable);
     }
 
-    private static List<Integer> up(ClusterState state) {
-        return state.brokers().stream()
-                .filter(ClusterState.Broker::alive)
-                .map(ClusterState.Broker::id)
-                .toList();
-    }
-
     private static List<Integer> stoppable(ClusterState state) {
-        return up(state).stream().filter(id -> StopCheck.of(state, id).safe()).toList();
+        return state.running().stream()
+                .filter(id -> StopCheck.of(state, id).safe())
+                .toList();
     }
 
     private static String some(List<String> names) {

@@ -20,6 +20,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -74,6 +75,15 @@ class ExplainTest {
                 .with(2, open(3, 1, 101))
                 .with(3, open(3, 1, 101));
         assertGolden(text());
+    }
+
+    @Test
+    void brokenLinksPreventAnElection() {
+        IntStream.rangeClosed(1, 3).forEach(id -> now.with(id, open(3, -1, 101).electionCause("broker 2 went silent"))
+                .cut(id, id % 3 + 1));
+        assertThat(text())
+                .contains("No voter reaches a majority", "An election is needed because broker 2 went silent.")
+                .doesNotContain("within seconds", "start broker");
     }
 
     @Test

@@ -4,30 +4,24 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.ClusterState.Broker;
-import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.ClusterState.Partition;
+import io.flotilla.client.admin.ClusterState.Presence;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.groups.BlockedQueue;
-import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.DescribeBalanceRequest;
 import io.flotilla.wire.message.DescribeBalanceResponse;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse.Link;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
-import io.flotilla.wire.message.DescribeLogDirsRequest;
-import io.flotilla.wire.message.DescribeLogDirsResponse;
-import io.flotilla.wire.message.DescribeMemoryRequest;
-import io.flotilla.wire.message.DescribeMemoryResponse;
-import io.flotilla.wire.message.DescribeMirrorsRequest;
-import io.flotilla.wire.message.DescribeMirrorsResponse;
-import io.flotilla.wire.message.DescribeRemoteRequest;
-import io.flotilla.wire.message.DescribeRemoteResponse;
-import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
+import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
@@ -35,29 +29,31 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/** Reads a {@link ClusterState} from whichever brokers answer. It needs no metadata leader, and retries nothing. For one thread. */
+/** Reads a {@link ClusterState} by asking every broker. It needs no metadata leader, and retries nothing. For one thread. */
 @NullMarked
 public final class ClusterInspector {
     private static final String METADATA_TOPIC = "__cluster_metadata";
     private static final String MIN_IN_SYNC = "min.insync.replicas";
     private static final byte TOPIC_RESOURCE = 2;
+    private static final DescribeClusterRequest ALL_BROKERS =
+            DescribeClusterRequest.builder().includeFencedBrokers(true).build();
+    private static final MetadataRequest ALL_TOPICS =
+            MetadataRequest.builder().topics(null).allowAutoTopicCreation(false).build();
 
     private final KafkaClient client;
     private final boolean brief;
-    private final List<BlockedQueue> blockedQueues = new ArrayList<>();
-    private final List<DescribeMemoryResponse.Problem> memoryProblems = new ArrayList<>();
-    private final List<DescribeMirrorsResponse.Link> mirrorReports = new ArrayList<>();
-    private final List<IcebergTable> tables = new ArrayList<>();
+    private final SortedMap<Integer, DescribeClusterResponse.Broker> registered = new TreeMap<>();
+    private final SortedMap<Integer, BrokerReport> answers = new TreeMap<>();
+    private final SortedMap<Integer, ClientException> failures = new TreeMap<>();
     private final List<String> unread = new ArrayList<>();
-
-    /** How many replicas each broker that answered has left out of its report. */
-    private final Map<Integer, Integer> omitted = new HashMap<>();
 
     private ClusterInspector(KafkaClient client, boolean brief) {
         this.client = client;
@@ -78,128 +74,160 @@ public final class ClusterInspector {
     }
 
     private ClusterState read() {
-        List<MetadataResponse.Topic> topics = client.metadata(null, false).topics();
-        DescribeClusterResponse cluster = client.call(
-                DescribeClusterRequest.builder().includeFencedBrokers(true).build(), DescribeClusterResponse.class);
-        client.check(
-                cluster.errorCode(), "describing the cluster", cluster.errorMessage(), Operation.DESCRIBE.onCluster());
-        List<Broker> brokers = cluster.brokers().stream()
-                .sorted(Comparator.comparingInt(DescribeClusterResponse.Broker::brokerId))
-                .map(this::ask)
+        survey(client.call(ALL_BROKERS, DescribeClusterResponse.class));
+        // A bootstrap broker that is cut off may have missed brokers that joined, moved or left.
+        DescribeClusterResponse cluster = askNewest(ALL_BROKERS, DescribeClusterResponse.class);
+        survey(cluster);
+        SortedMap<Integer, List<Link>> reported = new TreeMap<>();
+        answers.forEach((id, report) -> reported.put(id, report.status.links()));
+        Reachability links = new Reachability(reported);
+        List<Broker> brokers = registered.values().stream()
+                .map(broker -> broker(broker, links))
                 .toList();
-        Partition metadata = metadata(brokers);
-        List<Partition> partitions = partitions(topics, brokers);
+        List<Integer> running =
+                brokers.stream().filter(Broker::alive).map(Broker::id).toList();
+        Partition metadata = metadata(brokers, running);
+        List<Partition> partitions =
+                partitions(topics(), links.connectsAll(running) ? new LeaderViews(Map.of()) : leaderViews(), brokers);
         Optional<Balancing.Status> balance = brokers.stream()
-                .filter(broker -> broker.id() == metadata.leader())
+                .filter(broker -> broker.id() == metadata.leader() && broker.presence() == Presence.ANSWERS)
                 .findFirst()
                 .flatMap(this::balance);
         return new ClusterState(
                 cluster.clusterId(),
                 brokers,
+                links,
                 metadata,
                 partitions,
                 balance,
-                List.copyOf(blockedQueues),
-                List.copyOf(memoryProblems),
-                List.copyOf(mirrorReports),
-                List.copyOf(tables),
+                fromAll(report -> report.blockedQueues),
+                fromAll(report -> report.memoryProblems),
+                fromAll(report -> report.mirrors),
+                fromAll(report -> report.tables),
                 List.copyOf(unread));
     }
 
-    private Broker ask(DescribeClusterResponse.Broker broker) {
-        int id = broker.brokerId();
-        HostPort address = new HostPort(broker.host(), broker.port());
-        if (broker.isFenced()) {
-            return new Broker(id, address, false, List.of(), List.of(), null);
-        }
-        try {
-            DescribeReplicasResponse replicas =
-                    client.probe(id, address, new DescribeReplicasRequest(null, brief), DescribeReplicasResponse.class);
-            client.check(
-                    replicas.errorCode(),
-                    "describing the replicas of broker " + id,
-                    null,
-                    Operation.DESCRIBE.onCluster());
-            DescribeLogDirsResponse dirs = client.probe(
-                    id, address, new DescribeLogDirsRequest(List.of(), true), DescribeLogDirsResponse.class);
-            client.check(
-                    dirs.errorCode(),
-                    "describing the log directories of broker " + id,
-                    null,
-                    Operation.DESCRIBE.onCluster());
-            List<Disk> disks = dirs.results().stream()
-                    .map(dir -> new Disk(
-                            dir.logDir(),
-                            dir.errorCode() != ErrorCode.NONE.code(),
-                            dir.isSlow(),
-                            dir.totalBytes(),
-                            dir.usableBytes()))
-                    .toList();
-            blockedQueues.addAll(BlockedQueue.on(client, id, address));
-            memoryProblems.addAll(memory(id, address));
-            mirrorReports.addAll(mirrors(id, address));
-            tables.addAll(IcebergTable.on(client, id, address));
-            omitted.put(id, replicas.omitted());
-            return new Broker(id, address, true, disks, replicas.replicas(), storeProblem(id, address));
-        } catch (ClientException e) {
-            if (e.isDenial()) {
-                throw e;
+    /** Adopts this list of brokers, and asks those that have not been asked at their address. */
+    private void survey(DescribeClusterResponse cluster) {
+        client.check(
+                cluster.errorCode(), "describing the cluster", cluster.errorMessage(), Operation.DESCRIBE.onCluster());
+        List<DescribeClusterResponse.Broker> unasked = cluster.brokers().stream()
+                .filter(broker -> {
+                    DescribeClusterResponse.Broker asked = registered.get(broker.brokerId());
+                    return asked == null || !address(asked).equals(address(broker));
+                })
+                .toList();
+        registered.clear();
+        cluster.brokers().forEach(broker -> registered.put(broker.brokerId(), broker));
+        BrokerSurvey<BrokerReport> survey =
+                BrokerSurvey.of(client, unasked, probe -> new BrokerReport(client, probe, brief));
+        answers.putAll(survey.answers());
+        answers.keySet().retainAll(registered.keySet());
+        failures.putAll(survey.failures());
+        for (ClientException failure : failures.values()) {
+            if (failure.isDenial() && answers.isEmpty()) {
+                throw failure;
             }
-            unread.add("broker " + id + ": " + e.getMessage());
-            return new Broker(id, address, true, List.of(), List.of(), null);
         }
     }
 
-    private List<DescribeMemoryResponse.Problem> memory(int id, HostPort address) {
-        try {
-            return client.probe(id, address, DescribeMemoryRequest.builder().build(), DescribeMemoryResponse.class)
-                    .problems();
-        } catch (ClientException e) {
-            // A release without a memory plan closes the connection.
-            return List.of();
-        }
+    /** Asks the broker with the newest metadata, or else the bootstrap broker. */
+    private <R extends ApiMessage> R askNewest(ApiMessage request, Class<R> responseType) {
+        List<DescribeClusterResponse.Broker> newest = answers.values().stream()
+                .map(report -> report.replicas)
+                .max(Comparator.comparingLong(DescribeReplicasResponse::metadataOffset))
+                .map(report -> registered.get(report.brokerId()))
+                .stream()
+                .toList();
+        return BrokerSurvey.of(client, newest, probe -> probe.ask(request, responseType)).answers().values().stream()
+                .findFirst()
+                .orElseGet(() -> client.call(request, responseType));
     }
 
-    private @Nullable String storeProblem(int id, HostPort address) {
-        try {
-            return client.probe(id, address, new DescribeRemoteRequest(List.of()), DescribeRemoteResponse.class)
-                    .problem();
-        } catch (ClientException e) {
-            // A release without tiered storage closes the connection.
-            return null;
-        }
+    private List<MetadataResponse.Topic> topics() {
+        MetadataResponse newest = askNewest(ALL_TOPICS, MetadataResponse.class);
+        // The client explains a response without brokers.
+        return (newest.brokers().isEmpty() ? client.metadata(null, false) : newest).topics();
     }
 
-    private List<DescribeMirrorsResponse.Link> mirrors(int id, HostPort address) {
-        try {
-            return client.probe(id, address, new DescribeMirrorsRequest(null), DescribeMirrorsResponse.class)
-                    .links();
-        } catch (ClientException e) {
-            // A release without mirroring closes the connection.
-            return List.of();
+    private LeaderViews leaderViews() {
+        BrokerSurvey<MetadataResponse> survey = BrokerSurvey.of(
+                client,
+                registered.values().stream()
+                        .filter(broker -> answers.containsKey(broker.brokerId()))
+                        .toList(),
+                probe -> probe.ask(ALL_TOPICS, MetadataResponse.class));
+        survey.failures()
+                .forEach((id, failure) ->
+                        unread.add("which partitions broker " + id + " leads: " + failure.getMessage()));
+        return new LeaderViews(survey.answers());
+    }
+
+    private Broker broker(DescribeClusterResponse.Broker broker, Reachability links) {
+        int id = broker.brokerId();
+        BrokerReport report = answers.get(id);
+        if (report != null) {
+            unread.addAll(report.unread);
+            return new Broker(
+                    id,
+                    address(broker),
+                    Presence.ANSWERS,
+                    report.status,
+                    report.disks,
+                    report.replicas.replicas(),
+                    report.storeProblem);
         }
+        ClientException failure = Objects.requireNonNull(failures.get(id));
+        boolean witnessed =
+                answers.isEmpty() ? !broker.isFenced() : !links.witnesses(id).isEmpty();
+        Presence presence = failure.isRefused() ? Presence.DOWN : Presence.SILENT;
+        if (witnessed || failure.isDenial() || failure.isAuthenticationFailure()) {
+            presence = Presence.UNREACHABLE;
+            unread.add("broker " + id + ", which is running: " + failure.getMessage());
+        }
+        return new Broker(
+                id,
+                address(broker),
+                presence,
+                DescribeBrokerStatusResponse.builder().build(),
+                List.of(),
+                List.of(),
+                null);
+    }
+
+    private static HostPort address(DescribeClusterResponse.Broker broker) {
+        return new HostPort(broker.host(), broker.port());
+    }
+
+    private <T> List<T> fromAll(Function<BrokerReport, List<T>> part) {
+        return answers.values().stream().map(part).flatMap(List::stream).toList();
     }
 
     /** Metadata responses leave this group out, so its members' own reports stand in for the in-sync set. */
-    private static Partition metadata(List<Broker> brokers) {
+    private Partition metadata(List<Broker> brokers, List<Integer> running) {
         SortedMap<Integer, Replica> reports = new TreeMap<>();
         brokers.forEach(broker -> broker.replicas().stream()
                 .filter(replica -> replica.topic().equals(METADATA_TOPIC) && replica.state() == ReplicaCodes.OPEN)
                 .forEach(replica -> reports.put(broker.id(), replica)));
+        List<Integer> unreachable =
+                running.stream().filter(id -> !answers.containsKey(id)).toList();
+        Predicate<Replica> showsLeader = report -> report.leading() || unreachable.contains(report.leaderId());
         Optional<Replica> newest = reports.values().stream()
-                .max(Comparator.comparing(Replica::leading).thenComparingInt(Replica::term));
-        int leader = newest.filter(Replica::leading).map(Replica::leaderId).orElse(ClusterState.NO_LEADER);
+                .max(Comparator.comparing(showsLeader::test).thenComparingInt(Replica::term));
+        int leader = newest.filter(showsLeader).map(Replica::leaderId).orElse(ClusterState.NO_LEADER);
         List<Integer> voters = newest.map(Replica::voters).orElse(List.of());
         List<Integer> inSync = voters.stream()
                 .filter(voter -> {
                     Replica report = reports.get(voter);
-                    return report != null && !report.forgetful() && report.leaderId() == leader;
+                    return report == null
+                            ? unreachable.contains(voter)
+                            : !report.forgetful() && report.leaderId() == leader;
                 })
                 .toList();
         return new Partition(METADATA_TOPIC + "-0", leader, voters, inSync, List.of(), List.of(), 1);
     }
 
-    private List<Partition> partitions(List<MetadataResponse.Topic> topics, List<Broker> brokers) {
+    private List<Partition> partitions(List<MetadataResponse.Topic> topics, LeaderViews views, List<Broker> brokers) {
         Map<String, Replica> reports = new HashMap<>();
         brokers.stream()
                 .flatMap(broker -> broker.replicas().stream())
@@ -213,11 +241,12 @@ public final class ClusterInspector {
                 String name = topic.name() + "-" + partition.partitionIndex();
                 Replica report = reports.remove(name);
                 List<Integer> adding = report == null ? List.of() : report.adding();
+                MetadataResponse.Partition view = views.of(topic, partition);
                 partitions.add(new Partition(
                         name,
-                        partition.leaderId(),
+                        view.leaderId(),
                         partition.replicaNodes(),
-                        partition.isrNodes(),
+                        view.isrNodes(),
                         adding,
                         report == null ? List.of() : report.removing(),
                         Math.min(
@@ -235,7 +264,8 @@ public final class ClusterInspector {
 
     /** Returns the most replicas that one broker has beyond those of the listed partitions. A brief report does not name them. */
     private int unlisted(List<Broker> brokers, List<Partition> partitions) {
-        Map<Integer, Integer> surplus = new HashMap<>(omitted);
+        Map<Integer, Integer> surplus = new HashMap<>();
+        answers.forEach((id, report) -> surplus.put(id, report.replicas.omitted()));
         brokers.forEach(broker -> broker.replicas().stream()
                 .filter(replica -> !replica.topic().equals(METADATA_TOPIC))
                 .forEach(replica -> surplus.merge(broker.id(), 1, Integer::sum)));
@@ -253,7 +283,7 @@ public final class ClusterInspector {
                 .build();
         try {
             for (DescribeConfigsResponse.Resource topic :
-                    client.call(request, DescribeConfigsResponse.class).results()) {
+                    askNewest(request, DescribeConfigsResponse.class).results()) {
                 if (topic.errorCode() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                     client.check(
                             topic.errorCode(),

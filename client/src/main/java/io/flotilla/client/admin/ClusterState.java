@@ -4,6 +4,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeMemoryResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record ClusterState(
         String clusterId,
         List<Broker> brokers,
+        Reachability links,
         Partition metadata,
         List<Partition> partitions,
         Optional<Balancing.Status> balance,
@@ -38,6 +40,17 @@ public record ClusterState(
     /** The {@link Partition#leader} of a partition that has none. */
     public static final int NO_LEADER = -1;
 
+    /** What the check learned about a broker's process. */
+    public enum Presence {
+        ANSWERS,
+        /** It gave no report, but it runs: another broker reaches it, or it refused the user. */
+        UNREACHABLE,
+        /** Neither the check nor any broker that answered reaches it. It may be running behind a network cut. */
+        SILENT,
+        /** No broker reaches it, and its host refuses connections. */
+        DOWN
+    }
+
     /**
      * A broker with its own report, which is empty if it is down or did not answer.
      *
@@ -46,10 +59,16 @@ public record ClusterState(
     public record Broker(
             int id,
             HostPort address,
-            boolean alive,
+            Presence presence,
+            DescribeBrokerStatusResponse status,
             List<Disk> disks,
             List<DescribeReplicasResponse.Replica> replicas,
-            @Nullable String storeProblem) {}
+            @Nullable String storeProblem) {
+        /** Whether it is known to run. */
+        public boolean alive() {
+            return presence == Presence.ANSWERS || presence == Presence.UNREACHABLE;
+        }
+    }
 
     /** A log directory. The sizes are those of its file system, in bytes, and -1 if unknown. */
     public record Disk(String path, boolean failed, boolean slow, long totalBytes, long freeBytes) {}
@@ -78,6 +97,17 @@ public record ClusterState(
         public List<Integer> target() {
             return replicas.stream().filter(id -> !removing.contains(id)).toList();
         }
+    }
+
+    /** Returns the ids of the brokers that are known to run. */
+    public List<Integer> running() {
+        return brokers.stream().filter(Broker::alive).map(Broker::id).toList();
+    }
+
+    /** Whether a running broker reaches none of at least two others that run. With only one other, neither end is to blame. */
+    public boolean isCutOff(int broker) {
+        List<Integer> running = running();
+        return running.size() > 2 && links.reachedBy(broker, running).equals(List.of(broker));
     }
 
     /** Counts groups in words. The metadata is in no count of partitions that a user sees, so it is named instead. */

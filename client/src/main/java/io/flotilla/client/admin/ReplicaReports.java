@@ -3,6 +3,8 @@ package io.flotilla.client.admin;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerConnection;
+import io.flotilla.client.connection.BrokerProbe;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeClusterRequest;
@@ -28,29 +30,13 @@ public final class ReplicaReports {
         /** It answered. */
         record Answered(DescribeReplicasResponse response) implements Report {}
 
-        /** It did not, or not in a way that is understood. */
-        record Unreachable(String why) implements Report {}
+        /** It did not, or not in a way that is understood. {@code refused} means that no process listens at its address. */
+        record Unreachable(String why, boolean refused) implements Report {}
     }
 
     /** Asks all brokers about one partition. */
     public SortedMap<Integer, Report> ask(String topic, int partition) {
         return ask(List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))));
-    }
-
-    /** Like {@link #ask(String, int)}, but does not wait for brokers that the cluster considers down. */
-    public SortedMap<Integer, Report> askLive(String topic, int partition) {
-        DescribeReplicasRequest request = new DescribeReplicasRequest(
-                List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))), false);
-        SortedMap<Integer, Report> reports = new TreeMap<>();
-        for (DescribeClusterResponse.Broker broker : registered()) {
-            int id = broker.brokerId();
-            reports.put(
-                    id,
-                    broker.isFenced()
-                            ? new Report.Unreachable("the cluster considers it down")
-                            : ask(id, new HostPort(broker.host(), broker.port()), request));
-        }
-        return reports;
     }
 
     /** Asks all brokers about all replicas they have. */
@@ -61,7 +47,16 @@ public final class ReplicaReports {
     private SortedMap<Integer, Report> ask(List<DescribeReplicasRequest.Topic> topics) {
         DescribeReplicasRequest request = new DescribeReplicasRequest(topics, false);
         SortedMap<Integer, Report> reports = new TreeMap<>();
-        brokers().forEach((id, address) -> reports.put(id, ask(id, address, request)));
+        BrokerSurvey<DescribeReplicasResponse> survey =
+                BrokerSurvey.of(client, registered(), probe -> describe(client, probe, request));
+        survey.answers().forEach((id, response) -> reports.put(id, new Report.Answered(response)));
+        survey.failures().forEach((id, failure) -> {
+            if (failure.isDenial()) {
+                // The broker is there: reporting it as unreachable would suggest a recovery.
+                throw failure;
+            }
+            reports.put(id, new Report.Unreachable(failure.getMessage(), failure.isRefused()));
+        });
         return reports;
     }
 
@@ -114,17 +109,16 @@ public final class ReplicaReports {
         }
     }
 
-    private Report ask(int id, HostPort address, DescribeReplicasRequest request) {
-        try {
-            DescribeReplicasResponse response = client.probe(id, address, request, DescribeReplicasResponse.class);
-            client.check(response.errorCode(), "asking " + address, null, Operation.DESCRIBE.onCluster());
-            return new Report.Answered(response);
-        } catch (ClientException e) {
-            if (e.isDenial()) {
-                // The broker is there: reporting it as unreachable would suggest a recovery.
-                throw e;
-            }
-            return new Report.Unreachable(e.getMessage());
+    static DescribeReplicasResponse describe(KafkaClient client, BrokerProbe probe, DescribeReplicasRequest request) {
+        DescribeReplicasResponse response = probe.ask(request, DescribeReplicasResponse.class);
+        client.check(
+                response.errorCode(),
+                "describing the replicas of broker " + probe.id(),
+                null,
+                Operation.DESCRIBE.onCluster());
+        if (response.brokerId() != probe.id()) {
+            throw ClientException.network("broker " + response.brokerId() + " answers at " + probe.address());
         }
+        return response;
     }
 }

@@ -27,6 +27,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -110,7 +111,8 @@ public final class BrokerConnection implements AutoCloseable {
             throw ClientException.network("cannot connect to " + address + ": there is no host of that name");
         } catch (IOException e) {
             closeQuietly(socket);
-            throw ClientException.network("cannot connect to " + address + ": " + e.getMessage());
+            String message = "cannot connect to " + address + ": " + e.getMessage();
+            throw e instanceof ConnectException ? ClientException.refused(message) : ClientException.network(message);
         } catch (RuntimeException e) {
             closeQuietly(socket);
             throw e;
@@ -166,7 +168,7 @@ public final class BrokerConnection implements AutoCloseable {
 
     /** Comes before the login, so that the broker records a failed one with the relayed address too. */
     private void relay(Relay relay, int timeoutMs) {
-        if (!versions.supports("flotilla.version", FIRST_WITH_TICKETS)) {
+        if (!supportsFormat(FIRST_WITH_TICKETS)) {
             if (relay.allowsOlderBrokers()) {
                 return;
             }
@@ -234,6 +236,10 @@ public final class BrokerConnection implements AutoCloseable {
         return responseType.cast(read(sent.api(), readFrame(sent, timeoutMs, Integer.MAX_VALUE), sent.version()));
     }
 
+    boolean supportsFormat(int version) {
+        return versions.supports("flotilla.version", version);
+    }
+
     boolean offers(ApiKey api) {
         return versions.highest(api).isPresent();
     }
@@ -283,7 +289,8 @@ public final class BrokerConnection implements AutoCloseable {
             served |= sent.api() != ApiKey.API_VERSIONS;
             return frame;
         } catch (SocketTimeoutException e) {
-            throw lost("no answer in " + timeoutMs + " ms");
+            close();
+            throw ClientException.timeout("talking to " + address + ": no answer in " + timeoutMs + " ms");
         } catch (IOException | MalformedMessageException e) {
             throw broken(e, sent.api());
         }

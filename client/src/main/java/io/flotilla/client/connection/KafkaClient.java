@@ -32,9 +32,6 @@ public final class KafkaClient implements AutoCloseable {
     /** A topic that was just made may be unknown to some brokers for a moment, not longer. */
     private static final long UNKNOWN_TOPIC_PATIENCE_MS = 3_000;
 
-    /** A broker that takes longer than this to describe itself is as good as down. */
-    private static final int PROBE_TIMEOUT_MS = 5_000;
-
     private static final String QUOTES = "\"'\u2018\u2019\u201c\u201d";
 
     private static final byte GROUP_KEY = 0;
@@ -257,22 +254,22 @@ public final class KafkaClient implements AutoCloseable {
 
     /** Asks a broker that metadata may leave out because it counts as down, and waits only briefly. */
     public <R extends ApiMessage> R probe(int brokerId, HostPort address, ApiMessage request, Class<R> responseType) {
-        int waitMs = Math.min(timeoutMs(), PROBE_TIMEOUT_MS);
-        BrokerConnection earlier = connections.get(brokerId);
-        if (earlier != null && earlier.isOpen()) {
-            long start = System.nanoTime();
-            try {
-                return earlier.call(request, responseType, waitMs);
-            } catch (ClientException e) {
-                // A quick failure may only mean that the broker has restarted since.
-                if (!e.retriable() || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) >= waitMs) {
-                    throw e;
-                }
-            }
+        BrokerProbe probe = new BrokerProbe(this, brokerId, address, false);
+        try {
+            return probe.ask(request, responseType);
+        } finally {
+            probe.release();
         }
-        BrokerConnection fresh = open(address, waitMs);
-        connections.put(brokerId, fresh);
-        return fresh.call(request, responseType, waitMs);
+    }
+
+    /** Gives up the connection to a broker. Returns null if there is none. */
+    BrokerConnection lend(int brokerId) {
+        return connections.remove(brokerId);
+    }
+
+    void takeBack(int brokerId, HostPort address, BrokerConnection connection) {
+        addresses.put(brokerId, address);
+        connections.put(brokerId, connection);
     }
 
     /**

@@ -48,11 +48,17 @@ public final class Explainer {
             new ProgressFindings(before, now, verdict, findings).all();
         }
         Replica authority = now.authority();
+        if (authority != null
+                && authority.electionCause() != null
+                && verdict != Verdict.LEADER_UNREACHABLE
+                && !Situation.isEmpty(authority)) {
+            findings.add(electionCause(authority));
+        }
         return new Explanation(
                 now.name(),
                 verdict,
                 headline(verdict),
-                now.leader(),
+                verdict == Verdict.LEADER_UNREACHABLE ? now.unreachableLeader() : now.leader(),
                 authority == null ? -1 : authority.term(),
                 authority == null ? List.of() : authority.voters(),
                 authority == null ? List.of() : authority.outgoing(),
@@ -66,7 +72,7 @@ public final class Explainer {
             return Verdict.UNKNOWN;
         }
         if (now.leader() == Situation.NOBODY) {
-            return Verdict.NOT_LED;
+            return now.unreachableLeader() == Situation.NOBODY ? Verdict.NOT_LED : Verdict.LEADER_UNREACHABLE;
         }
         if (!now.authority().leading()) {
             return Verdict.STARTING;
@@ -106,10 +112,27 @@ public final class Explainer {
                                         leader.term(),
                                         Words.entries(leader.lastIndex() - leader.commitIndex()),
                                         leader.commitIndex());
+                    case LEADER_UNREACHABLE ->
+                        " is led by broker %d in term %d, which this client cannot reach."
+                                .formatted(now.unreachableLeader(), leader.term());
                     case NOT_LED ->
-                        " has no leader: clients can neither write nor read until it has one. " + whatIsLeft();
+                        mayBeLedOutOfReach()
+                                ? " has no leader that this client can reach. The brokers that do not answer may have one."
+                                : " has no leader: clients can neither write nor read until it has one. "
+                                        + whatIsLeft();
                     case UNKNOWN -> " is not known to any broker that answers.";
                 };
+    }
+
+    private boolean mayBeLedOutOfReach() {
+        return now.halves().stream()
+                .anyMatch(voters -> voters.stream().filter(now::mayRun).count() >= Situation.majority(voters.size()));
+    }
+
+    private static Finding electionCause(Replica replica) {
+        String event =
+                Situation.isLeader(replica) ? "Broker " + replica.leaderId() + " was elected" : "An election is needed";
+        return new Finding(event + " because " + replica.electionCause() + ".", null);
     }
 
     private String whatIsLeft() {

@@ -36,6 +36,8 @@ public record Explanation(
         STARTING,
         /** It is led, but what was written does not get committed. */
         NOT_COMMITTING,
+        /** It has a leader that its followers reach, but this client does not. */
+        LEADER_UNREACHABLE,
         /** It has no leader. */
         NOT_LED,
         /** No broker that answers knows it. */

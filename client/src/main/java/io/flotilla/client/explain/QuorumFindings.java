@@ -2,7 +2,6 @@ package io.flotilla.client.explain;
 
 import io.flotilla.client.explain.Explanation.Finding;
 import io.flotilla.client.explain.Explanation.Verdict;
-import io.flotilla.wire.message.DescribeReplicasResponse.Peer;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,12 @@ final class QuorumFindings {
         }
         // Of the cluster's metadata only an open replica tells who votes.
         if (majority && !halves.isEmpty() && verdict == Verdict.NOT_LED) {
-            electionDue();
+            if (halves.stream().allMatch(this::hasLinkedMajority)) {
+                electionDue();
+            } else {
+                findings.add(
+                        new Finding("No voter reaches a majority, so none can be elected.", "repair a link below"));
+            }
         }
         formerLeaders();
         strayFollowers();
@@ -45,6 +49,10 @@ final class QuorumFindings {
         }
         List<Integer> missing =
                 voters.stream().filter(voter -> !now.works(voter)).toList();
+        if (missing.stream().anyMatch(now::runsOutOfReach)) {
+            findings.add(new Finding(text, "run this from a host that reaches every running broker"));
+            return false;
+        }
         if (now.isNothingLeft()) {
             findings.add(new Finding(
                     text,
@@ -64,6 +72,12 @@ final class QuorumFindings {
                                         : "%s of brokers %s".formatted(more == 1 ? "one" : more, Words.ids(missing)),
                                 now.name())));
         return false;
+    }
+
+    private boolean hasLinkedMajority(List<Integer> voters) {
+        List<Integer> working = voters.stream().filter(now::works).toList();
+        return working.stream()
+                .anyMatch(voter -> now.links().reachedBy(voter, working).size() >= Situation.majority(voters.size()));
     }
 
     private void electionDue() {
@@ -127,10 +141,7 @@ final class QuorumFindings {
         hosts.removeIf(host -> !now.works(host));
         for (int i = 0; i < hosts.size(); i++) {
             for (int j = i + 1; j < hosts.size(); j++) {
-                Peer there = now.peer(hosts.get(i), hosts.get(j));
-                Peer back = now.peer(hosts.get(j), hosts.get(i));
-                boolean deaf = there != null && !there.alive() || back != null && !back.alive();
-                if (deaf) {
+                if (now.links().isBroken(hosts.get(i), hosts.get(j))) {
                     findings.add(new Finding(
                             "Brokers %d and %d do not hear each other, though both answer: the link between them is broken."
                                     .formatted(hosts.get(i), hosts.get(j)),

@@ -65,8 +65,16 @@ final class ReplicaFindings {
     }
 
     private void silent(int broker) {
-        findings.add(new Finding(
-                "Broker %d does not answer: %s.".formatted(broker, now.silence(broker)), "start broker " + broker));
+        String text = "Broker %d does not answer: %s.".formatted(broker, now.silence(broker));
+        String advice = "start broker " + broker;
+        if (now.runsOutOfReach(broker)) {
+            text += " It is running, and linked to %s."
+                    .formatted(Words.brokers(now.links().witnesses(broker)));
+            advice = "check its advertised.listeners, and the network between this client and it";
+        } else if (now.mayRun(broker)) {
+            advice = "if its process runs, check its network and its log; if not, " + advice;
+        }
+        findings.add(new Finding(text, advice));
     }
 
     private void idle(int broker, Replica replica) {

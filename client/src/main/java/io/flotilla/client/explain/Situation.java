@@ -1,6 +1,8 @@
 package io.flotilla.client.explain;
 
+import io.flotilla.client.admin.Reachability;
 import io.flotilla.client.admin.ReplicaReports.Report;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse.Link;
 import io.flotilla.wire.message.DescribeReplicasResponse.Follower;
 import io.flotilla.wire.message.DescribeReplicasResponse.Peer;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
@@ -233,6 +235,36 @@ final class Situation {
                         .findFirst()
                         .orElse(null)
                 : null;
+    }
+
+    Reachability links() {
+        SortedMap<Integer, List<Link>> links = new TreeMap<>();
+        reports.forEach((broker, report) -> {
+            if (report instanceof Report.Answered answered) {
+                links.put(broker, Reachability.linksOf(answered.response()));
+            }
+        });
+        return new Reachability(links);
+    }
+
+    /** Whether a broker did not answer, although another broker knows that it runs. */
+    boolean runsOutOfReach(int broker) {
+        return silence(broker) != null && !links().witnesses(broker).isEmpty();
+    }
+
+    /** Whether a broker did not answer, and its host did not show that it is down. */
+    boolean mayRun(int broker) {
+        return reports.get(broker) instanceof Report.Unreachable unreachable && !unreachable.refused();
+    }
+
+    /** The leader that answering replicas follow in the newest term, if it does not answer itself; else {@link #NOBODY}. */
+    int unreachableLeader() {
+        return replicas.values().stream()
+                .filter(replica -> replica.state() == ReplicaCodes.OPEN && replica.term() >= authority.term())
+                .map(Replica::leaderId)
+                .filter(this::runsOutOfReach)
+                .findFirst()
+                .orElse(NOBODY);
     }
 
     /** The offset of the last metadata record that a broker has applied, or -1. */

@@ -23,18 +23,21 @@ public record BlockedQueue(String group, TopicPartition partition, String cause)
     }
 
     /** Returns those that one broker leads; none if it does not answer. */
-    public static List<BlockedQueue> on(KafkaClient client, int broker, HostPort address) {
+    private static List<BlockedQueue> on(KafkaClient client, int broker, HostPort address) {
         try {
-            return client
-                    .probe(broker, address, ListBlockedQueuesRequest.builder().build(), ListBlockedQueuesResponse.class)
-                    .queues()
-                    .stream()
-                    .map(queue -> new BlockedQueue(
-                            queue.groupId(), new TopicPartition(queue.topic(), queue.partition()), queue.cause()))
-                    .toList();
+            return in(client.probe(
+                    broker, address, ListBlockedQueuesRequest.builder().build(), ListBlockedQueuesResponse.class));
         } catch (ClientException e) {
             // An older release closes the connection.
             return List.of();
         }
+    }
+
+    /** Returns those in one broker's response. */
+    public static List<BlockedQueue> in(ListBlockedQueuesResponse response) {
+        return response.queues().stream()
+                .map(queue -> new BlockedQueue(
+                        queue.groupId(), new TopicPartition(queue.topic(), queue.partition()), queue.cause()))
+                .toList();
     }
 }

@@ -20,16 +20,36 @@ final class BrokerChecks {
     /** A decommission leaves the cluster metadata this many voters, if it had them. */
     private static final int MIN_VOTERS = 3;
 
+    /** The disk checks report these, also for older brokers. */
+    private static final List<String> REASONS_WITH_OWN_KIND = List.of("disk_full", "disk_slow");
+
     private BrokerChecks() {}
 
     static Stream<Finding> down(ClusterState cluster) {
-        return cluster.brokers().stream()
-                .filter(broker -> !broker.alive())
-                .map(broker -> new Finding(
-                        Kind.BROKER_DOWN,
-                        "Broker %d (%s) is down".formatted(broker.id(), broker.address()),
-                        List.of(),
-                        adviceOnDown(cluster, broker.id())));
+        return cluster.brokers().stream().filter(broker -> !broker.alive()).map(broker -> down(cluster, broker));
+    }
+
+    private static Finding down(ClusterState cluster, Broker broker) {
+        String message = "Broker %d (%s) is down".formatted(broker.id(), broker.address());
+        String advice = adviceOnDown(cluster, broker.id());
+        if (broker.presence() == ClusterState.Presence.SILENT) {
+            message += " or unreachable: neither this check nor a responding broker reaches it";
+            advice = "If its process runs, check its network and its log. If not: " + advice;
+        }
+        return new Finding(Kind.BROKER_DOWN, message, List.of(), advice);
+    }
+
+    static Stream<Finding> fitness(ClusterState cluster) {
+        return cluster.brokers().stream().flatMap(broker -> broker.status().problems().stream()
+                .filter(problem -> !REASONS_WITH_OWN_KIND.contains(problem.reason()) || problem.recovering())
+                .map(problem -> problem.recovering()
+                        ? new Finding(
+                                Kind.BROKER_RECOVERING,
+                                "Broker %d waits before it leads again. Its last problem: %s"
+                                        .formatted(broker.id(), problem.detail()))
+                        : new Finding(
+                                Kind.BROKER_UNFIT,
+                                "Broker %d is unfit to lead: %s".formatted(broker.id(), problem.detail()))));
     }
 
     /** Advises a decommission only where the cluster would accept and finish it. */
@@ -87,6 +107,12 @@ final class BrokerChecks {
         }
         boolean filling = disk.freeBytes() >= 0 && disk.freeBytes() < disk.totalBytes() * MIN_FREE_SHARE;
         return filling ? Stream.of(new Finding(Kind.DISK_FILLING, free)) : Stream.empty();
+    }
+
+    static Stream<Finding> pausedCleanup(ClusterState cluster) {
+        return cluster.brokers().stream().anyMatch(broker -> broker.status().cleanupPaused())
+                ? Stream.of(new Finding(Kind.CLEANUP_PAUSED, "Retention and compaction are paused, so the disks fill"))
+                : Stream.empty();
     }
 
     static Stream<Finding> memory(ClusterState cluster) {

@@ -12,7 +12,7 @@ import java.util.List;
 public record Finding(Kind kind, String message, List<String> partitions, String advice) {
     /** How much a finding matters, in rising order. */
     public enum Severity {
-        /** Planned work is in progress, or a preference is not met. */
+        /** Advice, planned work or an unmet preference. The cluster stays healthy, and the exit code 0. */
         INFO,
         /** Clients are served, with less margin than planned. */
         WARNING,
@@ -31,12 +31,19 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         DISK_FULL(Severity.CRITICAL, "Free space, shorten retention or add a broker."),
         COORDINATOR_FULL(Severity.CRITICAL, ""),
         BROKER_DOWN(Severity.WARNING, "Start it."),
+        BROKER_CUT_OFF(Severity.WARNING, Kind.CHECK_NETWORK),
+        LINK_BROKEN(Severity.WARNING, Kind.CHECK_NETWORK),
+        BROKER_UNFIT(
+                Severity.WARNING, "Fit brokers lead in its place where they can; see docs/operate/troubleshooting.md."),
         UNDER_REPLICATED(Severity.WARNING, Kind.EXPLAIN),
         REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
         DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/operate/recovery.md."),
         DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
         DISK_SLOW(
                 Severity.WARNING, "Other brokers lead until it keeps up. Check the volume's limits and burst credits."),
+        CLEANUP_PAUSED(
+                Severity.WARNING,
+                "Check the topics' settings, and then run `flotilla cluster config unset log.cleanup.paused`."),
         MEMORY_FULL(Severity.WARNING, ""),
         COORDINATOR_FILLING(Severity.WARNING, ""),
         STORE_UNREACHABLE(
@@ -66,11 +73,14 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BROKER_BLOCKED(Severity.WARNING, "See docs/operate/balancing.md."),
         NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
+        BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),
         LEADER_PREFERENCE_UNMET(Severity.INFO, "Other racks lead meanwhile; see docs/operate/balancing.md."),
         MOVING(Severity.INFO, "");
 
+        private static final String CHECK_NETWORK =
+                "Check firewalls, routes, DNS and certificates. The brokers' logs say why there is `No link to` a peer.";
         private static final String EXPLAIN = "`flotilla partition explain TOPIC-N` says why.";
 
         private final Severity severity;

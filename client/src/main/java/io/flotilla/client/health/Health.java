@@ -15,8 +15,13 @@ public record Health(List<Finding> findings) {
     /** To watch something new, add its {@link Finding.Kind} and a check here. */
     private static final List<Function<ClusterState, Stream<Finding>>> CHECKS = List.of(
             BrokerChecks::down,
+            LinkChecks::cutOff,
+            LinkChecks::oneWay,
+            LinkChecks::bothWays,
+            BrokerChecks::fitness,
             BrokerChecks::disks,
             BrokerChecks::slowDisks,
+            BrokerChecks::pausedCleanup,
             BrokerChecks::memory,
             BrokerChecks::stoppedReplicas,
             BrokerChecks::objectStore,

@@ -3,6 +3,7 @@ package io.flotilla.client.health;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
+import io.flotilla.client.admin.ClusterState.Presence;
 import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
@@ -23,11 +24,12 @@ final class PartitionChecks {
     private PartitionChecks() {}
 
     static Stream<Finding> replication(ClusterState cluster) {
-        Stream<Finding> metadata = isLed(cluster.metadata())
-                ? Stream.empty()
-                : Stream.of(new Finding(
-                        Kind.METADATA_LEADERLESS,
-                        "The cluster metadata has no leader, so topics, settings and brokers cannot change"));
+        List<Integer> silent = cluster.brokers().stream()
+                .filter(broker -> broker.presence() == Presence.SILENT || broker.presence() == Presence.UNREACHABLE)
+                .map(ClusterState.Broker::id)
+                .toList();
+        boolean uncertain =
+                cluster.partitions().stream().anyMatch(partition -> !isLed(partition) && mayBeLedBy(silent, partition));
         List<String> leaderless = names(cluster.partitions().stream(), partition -> !isLed(partition));
         List<String> belowMinimum = names(
                 cluster.partitions().stream(),
@@ -35,8 +37,11 @@ final class PartitionChecks {
         List<String> underReplicated =
                 names(cluster.groups(), partition -> isLed(partition) && isUnderReplicated(partition));
         return Stream.of(
-                        metadata,
-                        about(Kind.LEADERLESS, "No leader", leaderless),
+                        metadataLeader(cluster, silent),
+                        about(
+                                Kind.LEADERLESS,
+                                uncertain ? "No leader that this check can reach" : "No leader",
+                                leaderless),
                         about(Kind.BELOW_MIN_IN_SYNC, "Fewer in-sync replicas than min.insync.replicas", belowMinimum),
                         underReplicated.isEmpty()
                                 ? Stream.<Finding>empty()
@@ -45,6 +50,30 @@ final class PartitionChecks {
                                         "Under-replicated: " + cluster.count(underReplicated),
                                         underReplicated)))
                 .flatMap(Function.identity());
+    }
+
+    private static Stream<Finding> metadataLeader(ClusterState cluster, List<Integer> silent) {
+        Partition metadata = cluster.metadata();
+        if (isLed(metadata)) {
+            return Stream.empty();
+        }
+        boolean uncertain = mayBeLedBy(silent, metadata);
+        boolean majorityRuns = StopCheck.isMajority(cluster.running(), metadata.replicas());
+        return Stream.of(new Finding(
+                Kind.METADATA_LEADERLESS,
+                "The cluster metadata has no leader"
+                        + (uncertain
+                                ? " that this check can reach"
+                                : ", so topics, settings and brokers cannot change"),
+                List.of(),
+                uncertain || majorityRuns
+                        ? "`flotilla partition explain " + metadata.name() + "` says why."
+                        : Kind.METADATA_LEADERLESS.advice()));
+    }
+
+    /** Whether brokers that gave no report could have elected a leader among themselves. */
+    private static boolean mayBeLedBy(List<Integer> silent, Partition partition) {
+        return partition.replicas().isEmpty() ? !silent.isEmpty() : StopCheck.isMajority(silent, partition.current());
     }
 
     private static boolean isLed(Partition partition) {

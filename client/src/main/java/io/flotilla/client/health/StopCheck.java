@@ -2,6 +2,7 @@ package io.flotilla.client.health;
 
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
+import io.flotilla.client.admin.Reachability;
 import java.util.List;
 
 /**
@@ -14,11 +15,12 @@ import java.util.List;
 public record StopCheck(int broker, boolean safe, List<String> partitions) {
     public static StopCheck of(ClusterState cluster, int broker) {
         boolean alive = cluster.brokers().stream().anyMatch(other -> other.id() == broker && other.alive());
-        List<String> needing = PartitionChecks.names(cluster.groups(), partition -> alive && needs(partition, broker));
+        List<String> needing = PartitionChecks.names(
+                cluster.groups(), partition -> alive && needs(partition, broker, cluster.links()));
         return new StopCheck(broker, needing.isEmpty() && cluster.unread().isEmpty(), needing);
     }
 
-    private static boolean needs(Partition partition, int broker) {
+    private static boolean needs(Partition partition, int broker, Reachability links) {
         if (partition.leader() == ClusterState.NO_LEADER) {
             // Without a leader nobody knows which replicas are in sync, and the election may need any of them.
             return partition.replicas().contains(broker);
@@ -28,6 +30,11 @@ public record StopCheck(int broker, boolean safe, List<String> partitions) {
         }
         List<Integer> left =
                 partition.inSync().stream().filter(id -> id != broker).toList();
+        return left.stream().allMatch(leader -> areTooFew(links.reachedBy(leader, left), partition));
+    }
+
+    /** @param left a possible leader, and the in-sync replicas that it reaches */
+    private static boolean areTooFew(List<Integer> left, Partition partition) {
         // A move counts on its new voters only once all have caught up.
         boolean switching = partition.inSync().containsAll(partition.adding());
         return left.size() < partition.minInSync()
@@ -35,7 +42,7 @@ public record StopCheck(int broker, boolean safe, List<String> partitions) {
                 || (switching && !isMajority(left, partition.target()));
     }
 
-    private static boolean isMajority(List<Integer> brokers, List<Integer> voters) {
+    static boolean isMajority(List<Integer> brokers, List<Integer> voters) {
         return voters.stream().filter(brokers::contains).count() > voters.size() / 2;
     }
 }

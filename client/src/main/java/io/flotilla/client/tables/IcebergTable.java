@@ -4,14 +4,12 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDetails;
-import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeTablesRequest;
 import io.flotilla.wire.message.DescribeTablesResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,34 +38,31 @@ public record IcebergTable(
     /** Asks the leader of partition 0 once. Empty if the topic has no table, or no leader answers. */
     public static Optional<IcebergTable> of(KafkaClient client, TopicDetails topic) {
         Integer leader = topic.partitions().get(0).leader();
-        return leader == null
-                ? Optional.empty()
-                : ask(() -> client.call(leader, new DescribeTablesRequest(topic.name()), DescribeTablesResponse.class))
-                        .stream()
-                        .findFirst();
-    }
-
-    /** Returns the tables that one broker commits to. */
-    public static List<IcebergTable> on(KafkaClient client, int broker, HostPort address) {
-        return ask(() -> client.probe(broker, address, new DescribeTablesRequest(""), DescribeTablesResponse.class));
-    }
-
-    private static List<IcebergTable> ask(Supplier<DescribeTablesResponse> call) {
+        if (leader == null) {
+            return Optional.empty();
+        }
         try {
-            return call.get().tables().stream()
-                    .map(table -> new IcebergTable(
-                            table.topic(),
-                            table.table(),
-                            known(table.lagRecords()),
-                            known(table.lagMs()),
-                            known(table.skippedOffsets()),
-                            known(table.gapAgeMs()),
-                            table.problem().isEmpty() ? null : table.problem()))
-                    .toList();
+            return in(client.call(leader, new DescribeTablesRequest(topic.name()), DescribeTablesResponse.class))
+                    .stream()
+                    .findFirst();
         } catch (ClientException e) {
             // A release without tables closes the connection.
-            return List.of();
+            return Optional.empty();
         }
+    }
+
+    /** Returns the tables that the responding broker commits to. */
+    public static List<IcebergTable> in(DescribeTablesResponse response) {
+        return response.tables().stream()
+                .map(table -> new IcebergTable(
+                        table.topic(),
+                        table.table(),
+                        known(table.lagRecords()),
+                        known(table.lagMs()),
+                        known(table.skippedOffsets()),
+                        known(table.gapAgeMs()),
+                        table.problem().isEmpty() ? null : table.problem()))
+                .toList();
     }
 
     private static @Nullable Long known(long number) {

@@ -6,10 +6,13 @@ import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.ClusterState.Partition;
+import io.flotilla.client.admin.ClusterState.Presence;
+import io.flotilla.client.admin.Reachability;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.client.mirror.MirrorAnswers;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,6 +36,12 @@ class HealthTest {
     private final List<String> unread = new ArrayList<>();
     private final List<Integer> down = new ArrayList<>();
     private final Map<Integer, String> storeProblems = new HashMap<>();
+    private final List<DescribeBrokerStatusResponse.Problem> unfit = new ArrayList<>();
+
+    /** Connections that fail: 12 stands for the one from broker 1 to broker 2. */
+    private final List<Integer> blocked = new ArrayList<>();
+
+    private Presence absence = Presence.DOWN;
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
 
     private final List<Link> mirrors = new ArrayList<>();
@@ -221,6 +231,70 @@ class HealthTest {
         assertThat(kinds()).containsExactly(Kind.MIRROR_PAUSED);
     }
 
+    @Test
+    void aBrokenLinkIsNamedOnceAndWithItsDirection() {
+        blocked.add(21);
+        assertThat(messages())
+                .containsExactly("Broken link: broker 2 cannot reach broker 1, but the opposite direction works");
+        blocked.add(12);
+        assertThat(messages())
+                .containsExactly("Broken link: broker 1 and broker 2 are running, but cannot reach each other");
+        blocked.addAll(List.of(23, 32, 24, 42));
+        assertThat(messages()).containsExactly("Broker 2 is running, but cut off from brokers 1, 3 and 4");
+    }
+
+    @Test
+    void theBrokerBetweenTheEndsOfABrokenLinkCannotStop() {
+        blocked.add(23);
+        assertThat(stoppable(partition(1, "123", "123", 1))).containsExactly(2, 3, 4);
+    }
+
+    @Test
+    void aSilentMajorityMayBeRunningAndLeading() {
+        down.addAll(ids("23"));
+        absence = Presence.SILENT;
+        metadata = new Partition("metadata", -1, ids("123"), List.of(), List.of(), List.of(), 1);
+        assertThat(Health.of(cluster(partition(-1, "123", "", 1))).findings())
+                .hasSize(4)
+                .allSatisfy(finding ->
+                        assertThat(finding.message()).containsAnyOf("that this check can reach", "down or unreachable"))
+                .noneMatch(finding -> finding.advice().startsWith("Start"));
+    }
+
+    @Test
+    void anUnfitBrokerDegradesTheClusterOnlyWhileTheCauseLasts() {
+        unfit.add(new DescribeBrokerStatusResponse.Problem("disk_hanging", "/data hangs", false));
+        assertThat(messages()).containsExactly("Broker 1 is unfit to lead: /data hangs");
+        assertThat(Health.of(cluster()).status()).isEqualTo(Health.Status.DEGRADED);
+        unfit.set(0, new DescribeBrokerStatusResponse.Problem("disk_hanging", "/data hangs", true));
+        assertThat(kinds()).containsExactly(Kind.BROKER_RECOVERING);
+        assertThat(Health.of(cluster()).status()).isEqualTo(Health.Status.HEALTHY);
+    }
+
+    private List<String> messages() {
+        return Health.of(cluster()).findings().stream().map(Finding::message).toList();
+    }
+
+    private Reachability links() {
+        Reachability links = new Reachability(new TreeMap<>());
+        for (int from : ids("1234")) {
+            links.reports()
+                    .put(
+                            from,
+                            ids("1234").stream()
+                                    .filter(to -> to != from)
+                                    .map(to -> new DescribeBrokerStatusResponse.Link(
+                                            to, connects(from, to) && connects(to, from), connects(from, to)))
+                                    .toList());
+        }
+        links.reports().keySet().removeAll(down);
+        return links;
+    }
+
+    private boolean connects(int from, int to) {
+        return !down.contains(to) && !blocked.contains(10 * from + to);
+    }
+
     private List<Kind> kinds(Partition... partitions) {
         return Health.of(cluster(partitions)).findings().stream()
                 .map(Finding::kind)
@@ -238,7 +312,10 @@ class HealthTest {
                 .mapToObj(id -> new Broker(
                         id,
                         new HostPort("broker", id),
-                        !down.contains(id),
+                        down.contains(id) ? absence : Presence.ANSWERS,
+                        DescribeBrokerStatusResponse.builder()
+                                .problems(id == 1 ? unfit : List.of())
+                                .build(),
                         id == 1 ? disks : List.of(),
                         id == 1 ? reports : List.of(),
                         storeProblems.get(id)))
@@ -246,6 +323,7 @@ class HealthTest {
         return new ClusterState(
                 "id",
                 brokers,
+                links(),
                 metadata,
                 List.of(partitions),
                 Optional.empty(),

@@ -3,6 +3,7 @@ package io.flotilla.console.overview;
 import io.flotilla.client.admin.Balancing;
 import io.flotilla.client.admin.ClusterInspector;
 import io.flotilla.client.admin.ClusterState;
+import io.flotilla.client.admin.Reachability;
 import io.flotilla.client.health.Finding;
 import io.flotilla.client.health.Health;
 import io.flotilla.console.web.Formats;
@@ -23,7 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param balance empty while the metadata has no leader
  */
 public record ClusterSummary(
-        String clusterId, Health health, List<BrokerRow> brokers, int partitions, Optional<Balancing.Status> balance) {
+        String clusterId,
+        Health health,
+        List<BrokerRow> brokers,
+        Reachability links,
+        int partitions,
+        Optional<Balancing.Status> balance) {
     private static final int MAX_MOVES = 10;
 
     /** The health check looks at every partition, so it is repeated less often than the charts. */
@@ -55,7 +61,8 @@ public record ClusterSummary(
         public String tone() {
             return switch (state) {
                 case "up" -> "ok";
-                case "down" -> "bad";
+                case "down", "cut off" -> "bad";
+                case "unreachable" -> "warn";
                 default -> "info";
             };
         }
@@ -63,6 +70,18 @@ public record ClusterSummary(
         public String diskTone() {
             return freeBytes < totalBytes * MIN_FREE_SHARE ? "warn" : "";
         }
+    }
+
+    /** One direction of a link, as a badge. */
+    public record LinkCell(String text, String tone) {}
+
+    /** Returns what broker {@code from} reports about its link to another. */
+    public LinkCell link(int from, int to) {
+        return links.link(from, to)
+                .map(link -> link.alive()
+                        ? new LinkCell("up", "ok")
+                        : link.connected() ? new LinkCell("one way", "warn") : new LinkCell("broken", "bad"))
+                .orElse(new LinkCell("unknown", ""));
     }
 
     /** Returns the summary of a few seconds ago at most. The user needs {@code DESCRIBE} on the cluster. */
@@ -82,6 +101,7 @@ public record ClusterSummary(
                 cluster.clusterId(),
                 Health.of(cluster),
                 brokers,
+                cluster.links(),
                 cluster.partitions().size(),
                 cluster.balance());
     }
@@ -97,7 +117,11 @@ public record ClusterSummary(
                 id,
                 broker.address(),
                 load.map(Balancing.Broker::rack).orElse(""),
-                broker.alive() ? state : "down",
+                switch (broker.presence()) {
+                    case ANSWERS -> cluster.isCutOff(id) ? "cut off" : state;
+                    case UNREACHABLE -> "unreachable";
+                    case SILENT, DOWN -> "down";
+                },
                 cluster.metadata().leader() == id,
                 cluster.partitions().stream()
                         .filter(partition -> partition.leader() == id)

@@ -22,6 +22,7 @@ public final class PartitionPage {
                 case COMMITTING -> "committing";
                 case STARTING -> "new leader";
                 case NOT_COMMITTING -> "not committing";
+                case LEADER_UNREACHABLE -> "leader unreachable";
                 case NOT_LED -> "no leader";
                 case UNKNOWN -> "unknown";
             };
@@ -30,7 +31,7 @@ public final class PartitionPage {
         public String tone() {
             return switch (explanation.verdict()) {
                 case COMMITTING -> "ok";
-                case STARTING, UNKNOWN -> "warn";
+                case STARTING, LEADER_UNREACHABLE, UNKNOWN -> "warn";
                 case NOT_COMMITTING, NOT_LED -> "bad";
             };
         }
@@ -50,7 +51,7 @@ public final class PartitionPage {
         String topic = visit.text("topic");
         int partition = (int) visit.number("partition", 0, Integer.MAX_VALUE)
                 .orElseThrow(() -> Refusal.notFound("The address lacks the number of the partition."));
-        SortedMap<Integer, ReplicaReports.Report> now = new ReplicaReports(visit.client()).askLive(topic, partition);
+        SortedMap<Integer, ReplicaReports.Report> now = new ReplicaReports(visit.client()).ask(topic, partition);
         SortedMap<Integer, ReplicaReports.Report> before = visit.memory()
                 .keep("reports of " + topic + "-" + partition, EarlierReports.class, EarlierReports::new)
                 .exchange(System.nanoTime(), now);

@@ -31,6 +31,7 @@ import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBalanceRequest;
+import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeClientsRequest;
@@ -244,6 +245,7 @@ public enum ApiKey {
     APPEND_STATE_LOG(AppendStateLogRequest.API),
     DESCRIBE_MEMORY(DescribeMemoryRequest.API),
     LIST_IDLE_GROUPS(ListIdleGroupsRequest.API),
+    DESCRIBE_BROKER_STATUS(DescribeBrokerStatusRequest.API),
     EXPLAIN_ACCESS(ExplainAccessRequest.API),
     EXPORT_TABLE(ExportTableRequest.API),
     DESCRIBE_TABLES(DescribeTablesRequest.API),

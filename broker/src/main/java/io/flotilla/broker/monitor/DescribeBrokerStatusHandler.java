@@ -1,0 +1,94 @@
+package io.flotilla.broker.monitor;
+
+import io.flotilla.broker.fitness.Fitness;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.peer.Peers;
+import io.flotilla.broker.replica.Shards;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeBrokerStatusRequest;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse.Link;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse.Problem;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** DescribeBrokerStatus (32097), for the health check: what this broker knows about itself, such as its fitness and links. */
+public final class DescribeBrokerStatusHandler
+        implements Handler<DescribeBrokerStatusRequest, DescribeBrokerStatusResponse> {
+    private final int nodeId;
+    private final MetadataCache metadata;
+    private final Shards shards;
+    private final Peers peers;
+    private final Fitness fitness;
+    private final BooleanSupplier cleanupPaused;
+
+    public DescribeBrokerStatusHandler(
+            int nodeId,
+            MetadataCache metadata,
+            Shards shards,
+            Peers peers,
+            Fitness fitness,
+            BooleanSupplier cleanupPaused) {
+        this.nodeId = nodeId;
+        this.metadata = metadata;
+        this.shards = shards;
+        this.peers = peers;
+        this.fitness = fitness;
+        this.cleanupPaused = cleanupPaused;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.DESCRIBE_BROKER_STATUS;
+    }
+
+    @Override
+    public boolean advertised() {
+        return false;
+    }
+
+    @Override
+    public boolean forCommands() {
+        return true;
+    }
+
+    @Override
+    public Access<DescribeBrokerStatusRequest, DescribeBrokerStatusResponse> access() {
+        return Access.cluster(Operation.DESCRIBE);
+    }
+
+    @Override
+    public DescribeBrokerStatusResponse error(
+            RequestContext context, DescribeBrokerStatusRequest request, ErrorCode error, String message) {
+        return DescribeBrokerStatusResponse.builder().errorCode(error.code()).build();
+    }
+
+    @Override
+    public CompletableFuture<DescribeBrokerStatusResponse> handle(
+            RequestContext context, DescribeBrokerStatusRequest request) {
+        return CompletableFuture.completedFuture(DescribeBrokerStatusResponse.builder()
+                .problems(problems())
+                .links(links())
+                .cleanupPaused(cleanupPaused.getAsBoolean())
+                .build());
+    }
+
+    private List<Problem> problems() {
+        return fitness.verdict().problems().stream()
+                .map(problem -> new Problem(problem.reason().label(), problem.detail(), problem.recovering()))
+                .toList();
+    }
+
+    private List<Link> links() {
+        return metadata.image().brokers().keySet().stream()
+                .filter(id -> id != nodeId)
+                .map(id -> new Link(id, shards.isAlive(id), peers.isConnected(id)))
+                .toList();
+    }
+}

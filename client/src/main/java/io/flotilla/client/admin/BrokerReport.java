@@ -1,0 +1,109 @@
+package io.flotilla.client.admin;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
+import io.flotilla.client.admin.ClusterState.Disk;
+import io.flotilla.client.connection.BrokerProbe;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.BlockedQueue;
+import io.flotilla.client.tables.IcebergTable;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.DescribeBrokerStatusRequest;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.message.DescribeLogDirsRequest;
+import io.flotilla.wire.message.DescribeLogDirsResponse;
+import io.flotilla.wire.message.DescribeMemoryRequest;
+import io.flotilla.wire.message.DescribeMemoryResponse;
+import io.flotilla.wire.message.DescribeMirrorsRequest;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import io.flotilla.wire.message.DescribeRemoteRequest;
+import io.flotilla.wire.message.DescribeRemoteResponse;
+import io.flotilla.wire.message.DescribeReplicasRequest;
+import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.DescribeTablesRequest;
+import io.flotilla.wire.message.DescribeTablesResponse;
+import io.flotilla.wire.message.ListBlockedQueuesRequest;
+import io.flotilla.wire.message.ListBlockedQueuesResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** One broker's answers to the health check. Parts that its release lacks are empty. */
+@NullMarked
+final class BrokerReport {
+    /** Brokers that support this format version answer DescribeBrokerStatus; older ones would log a warning. */
+    private static final int FIRST_WITH_STATUS = 6;
+
+    final DescribeReplicasResponse replicas;
+    final DescribeBrokerStatusResponse status;
+    final List<Disk> disks;
+    final List<BlockedQueue> blockedQueues;
+    final List<DescribeMemoryResponse.Problem> memoryProblems;
+    final List<DescribeMirrorsResponse.Link> mirrors;
+    final List<IcebergTable> tables;
+    final @Nullable String storeProblem;
+
+    /** The part that failed, if any. The later parts are then empty too, since each would wait as long. */
+    final List<String> unread = new ArrayList<>();
+
+    private final BrokerProbe probe;
+
+    /** Asks the broker. Throws {@link ClientException} unless it describes at least its replicas. */
+    BrokerReport(KafkaClient client, BrokerProbe probe, boolean brief) {
+        this.probe = probe;
+        replicas = ReplicaReports.describe(client, probe, new DescribeReplicasRequest(null, brief));
+        Optional<DescribeBrokerStatusResponse> reported = probe.supportsFormat(FIRST_WITH_STATUS)
+                ? ask(DescribeBrokerStatusRequest.builder().build(), DescribeBrokerStatusResponse.class)
+                : Optional.empty();
+        status = reported.filter(response -> response.errorCode() == ErrorCode.NONE.code())
+                .orElse(DescribeBrokerStatusResponse.builder()
+                        .links(Reachability.linksOf(replicas))
+                        .build());
+        disks = ask(new DescribeLogDirsRequest(List.of(), true), DescribeLogDirsResponse.class)
+                .map(dirs -> disks(client, dirs))
+                .orElse(List.of());
+        blockedQueues = ask(ListBlockedQueuesRequest.builder().build(), ListBlockedQueuesResponse.class)
+                .map(BlockedQueue::in)
+                .orElse(List.of());
+        memoryProblems = ask(DescribeMemoryRequest.builder().build(), DescribeMemoryResponse.class)
+                .map(DescribeMemoryResponse::problems)
+                .orElse(List.of());
+        mirrors = ask(new DescribeMirrorsRequest(null), DescribeMirrorsResponse.class)
+                .map(DescribeMirrorsResponse::links)
+                .orElse(List.of());
+        storeProblem = ask(new DescribeRemoteRequest(List.of()), DescribeRemoteResponse.class)
+                .map(DescribeRemoteResponse::problem)
+                .orElse(null);
+        tables = ask(new DescribeTablesRequest(""), DescribeTablesResponse.class)
+                .map(IcebergTable::in)
+                .orElse(List.of());
+    }
+
+    private <R extends ApiMessage> Optional<R> ask(ApiMessage request, Class<R> responseType) {
+        try {
+            return unread.isEmpty() ? probe.askIfSupported(request, responseType) : Optional.empty();
+        } catch (ClientException e) {
+            unread.add("all of broker " + probe.id() + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private List<Disk> disks(KafkaClient client, DescribeLogDirsResponse dirs) {
+        client.check(
+                dirs.errorCode(),
+                "describing the log directories of broker " + probe.id(),
+                null,
+                Operation.DESCRIBE.onCluster());
+        return dirs.results().stream()
+                .map(dir -> new Disk(
+                        dir.logDir(),
+                        dir.errorCode() != ErrorCode.NONE.code(),
+                        dir.isSlow(),
+                        dir.totalBytes(),
+                        dir.usableBytes()))
+                .toList();
+    }
+}

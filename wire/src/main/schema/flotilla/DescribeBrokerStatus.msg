@@ -1,0 +1,15 @@
+# What one broker knows about itself, for the health check. It asks no other broker, so it also answers while it is cut off.
+# Add later facts as tagged fields.
+api 32097 DescribeBrokerStatus versions 0 flexible 0+
+request
+response
+  errorCode      int16
+  problems       []Problem   # why it is unfit to lead; empty if it is fit
+    reason       string      # such as disk_full; later releases add more
+    detail       string      # a clause without a full stop
+    recovering   bool        # the cause has ended, and the broker waits before it leads again
+  links          []Link      # one for each other registered broker
+    brokerId     int32
+    alive        bool        # heartbeats pass directly in both directions
+    connected    bool        # the connection that this broker opens is up
+  cleanupPaused  bool        # log.cleanup.paused
