@@ -47,6 +47,7 @@ public final class PartitionLog extends LogView {
     private final PendingSnapshots snapshots;
     private final LogPurges purges;
     private final AtomicLong commitMark = new AtomicLong();
+    private volatile int commitMarkTerm;
 
     /** The directory waits to hear of the next change of the commit mark. */
     private volatile boolean commitMarkWatched;
@@ -58,6 +59,7 @@ public final class PartitionLog extends LogView {
     private LogRetention retention;
     private LogAborts aborts;
     private final LogFlags flags;
+    private boolean closedBeyondCommitMark;
     private boolean appendedSinceTick;
 
     private LogFailure failure;
@@ -331,6 +333,7 @@ public final class PartitionLog extends LogView {
             finishClose();
             return closed;
         }
+        closedBeyondCommitMark = lastIndex() > commitMark();
         if (state().isIdleSinceSnapshot() && snapshots.isEmpty() && commitMark() == state().committedIndex()) {
             writer.steps().close();
         } else {
@@ -459,9 +462,19 @@ public final class PartitionLog extends LogView {
         return commitMark.get();
     }
 
+    /** The entry at a {@link #commitMark} that is read after this call has at least this term; any thread. */
+    public int commitMarkTerm() {
+        return commitMarkTerm;
+    }
+
     /** Has the directory told of the next change of the {@link #commitMark}, which the caller reads afterwards; any thread. */
     public void watchCommitMark() {
         commitMarkWatched = true;
+    }
+
+    /** Whether {@link #close} left entries in the files that the {@link #commitMark} does not cover. */
+    public boolean closedBeyondCommitMark() {
+        return closedBeyondCommitMark;
     }
 
     /** Whether the log has stopped, or was discarded, without writing everything out. */
@@ -495,6 +508,9 @@ public final class PartitionLog extends LogView {
         long mark = Math.min(state().committedIndex(), disk().syncedIndex());
         if (mark != commitMark.get()) {
             commitMark.set(mark);
+            if (commitMarkTerm != lastTerm() && mark >= firstIndex()) {
+                commitMarkTerm = termAt(mark);
+            }
             if (commitMarkWatched) {
                 commitMarkWatched = false;
                 store.onCommitMark().accept(this);

@@ -242,6 +242,7 @@ final class OpenLogs {
                         request.files(),
                         request.config(),
                         insistOn,
+ insistOn == 0 ? 0 : journal.committedTerm(id.group()),
                         nowMs,
                         lastStop,
                         request.losses(),
@@ -404,7 +405,7 @@ final class OpenLogs {
         } else {
             // A log that closes without a snapshot has nothing else to say how far it is committed.
             markCommitted(log, journal);
-            if (log.lastIndex() > log.commitMark()) {
+            if (log.closedBeyondCommitMark()) {
                 uncommitted.add(log.id());
             }
         }
@@ -452,7 +453,7 @@ final class OpenLogs {
 
     private void markCommitted(PartitionLog log, HardStateJournal journal) {
         log.watchCommitMark();
-        journal.markCommitted(log.id().group(), () -> isOpen(log) ? log.commitMark() : 0);
+        journal.markCommitted(log.id().group(), log.commitMarkTerm(), () -> isOpen(log) ? log.commitMark() : 0);
     }
 
     /** The directory failed. Does not block. */

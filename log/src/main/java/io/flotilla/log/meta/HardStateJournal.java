@@ -158,6 +158,11 @@ public final class HardStateJournal extends FlushTarget {
         return state == null ? 0 : state.committed();
     }
 
+    /** The entry at the {@link #committed} index has at least this term. */
+    public int committedTerm(GroupId group) {
+        return states.getOrDefault(group, GroupState.NONE).committedTerm();
+    }
+
     /**
      * Saves durably.
      *
@@ -183,15 +188,16 @@ public final class HardStateJournal extends FlushTarget {
 
     /** Notes that a group's log is committed, and durable here, up to an index. Written soon, not synced. */
     public void markCommitted(GroupId group, long index) {
-        markCommitted(group, () -> index);
+        markCommitted(group, 0, () -> index);
     }
 
     /**
      * The same for a log that may go away meanwhile.
      *
+     * @param term the entry at the index has at least this term
      * @param index is asked while nothing can be forgotten of the group: 0 if its log is not open any more
      */
-    public void markCommitted(GroupId group, LongSupplier index) {
+    public void markCommitted(GroupId group, int term, LongSupplier index) {
         GroupState[] marked = {null};
         states.compute(group, (same, old) -> {
             GroupState known = old == null ? GroupState.NONE : old;
@@ -199,7 +205,7 @@ public final class HardStateJournal extends FlushTarget {
             if (committed <= known.committed()) {
                 return old;
             }
-            marked[0] = known.withCommitted(committed);
+            marked[0] = known.withCommitted(committed, term);
             return marked[0];
         });
         if (marked[0] != null) {
@@ -212,7 +218,7 @@ public final class HardStateJournal extends FlushTarget {
      * {@link #settleForgotten}.
      */
     public void forgetCommitted(GroupId group) {
-        if (states.computeIfPresent(group, (same, old) -> old.withCommitted(0)) != null) {
+        if (states.computeIfPresent(group, (same, old) -> old.withCommitted(0, 0)) != null) {
             forgotten(group);
         }
     }

@@ -24,6 +24,8 @@ import java.util.zip.CRC32C;
  *                     committed index int64
  * </pre>
  *
+ * <p>From 2 on, {@code known} also says that the committed entry's term is at most {@code known - 2} below the group's.
+ *
  * <p>A file gets its name with one frame in it at least, synced. A later one that is not whole was being written when the process
  * ended, unless another says that it had been synced: then the file is damaged; so it is if the frame is whole but for one
  * flipped bit. A crash leaves only the beginning of a frame or, after a power loss, sectors of zeros in it.
@@ -35,6 +37,7 @@ final class JournalFrames {
     private static final int HEADER = 20;
     private static final int GROUP = 37;
     private static final int SECTOR = 512;
+    private static final int KNOWN_WITH_TERM = 2;
     private static final int MOST_GROUPS = 4096;
 
     /** Stands in the first frame of a file that knows no group. */
@@ -79,10 +82,15 @@ final class JournalFrames {
         out.putLong(group.topicId().getMostSignificantBits());
         out.putLong(group.topicId().getLeastSignificantBits());
         out.putInt(group.partition());
-        out.put((byte) (state == null ? 0 : 1));
+        out.put((byte) (state == null ? 0 : known(state)));
         out.putInt(state == null ? 0 : state.term());
         out.putInt(state == null ? 0 : state.votedFor());
         out.putLong(state == null ? 0 : state.committed());
+    }
+
+    private static int known(GroupState state) {
+        int termsBelow = Math.max(0, state.term() - state.committedTerm());
+        return state.committedTerm() > 0 && termsBelow <= Byte.MAX_VALUE - KNOWN_WITH_TERM ? KNOWN_WITH_TERM + termsBelow : 1;
     }
 
     /**
@@ -117,9 +125,11 @@ final class JournalFrames {
             in.position(start + HEADER);
             for (int left = in.getInt(start + COUNT); left > 0; left--) {
                 GroupId group = new GroupId(new UUID(in.getLong(), in.getLong()), in.getInt());
-                boolean known = in.get() != 0;
-                GroupState state = new GroupState(in.getInt(), in.getInt(), in.getLong());
-                target.accept(group, known ? state : null);
+                int known = in.get();
+                int term = in.getInt();
+                int committedTerm = known < KNOWN_WITH_TERM ? 0 : term - (known - KNOWN_WITH_TERM);
+                GroupState state = new GroupState(term, in.getInt(), in.getLong(), committedTerm);
+                target.accept(group, known == 0 ? null : state);
             }
         }
         return new Replayed(damaged < 0 ? content.length : damaged, damaged >= 0 || content.length < synced);

@@ -54,6 +54,7 @@ public final class Recovery {
     private final LogFiles logFiles;
     private final Path directory;
     private final LogConfig config;
+    private final int committedTerm;
     private final long nowMs;
     private final LastStop lastStop;
     private final Losses losses;
@@ -78,6 +79,7 @@ public final class Recovery {
 
     /**
      * @param commitMark index up to which the log is known to be committed and durable here
+     * @param committedTerm the entry there has at least this term
      * @param nowMs the present time
      * @param lastStop how the directory was last closed
      * @param losses whether what cannot be trusted may be cut; once that is accepted, nothing counts as committed
@@ -88,6 +90,7 @@ public final class Recovery {
             LogFiles logFiles,
             LogConfig config,
             long commitMark,
+ int committedTerm,
             long nowMs,
             LastStop lastStop,
             Losses losses,
@@ -98,6 +101,7 @@ public final class Recovery {
         this.directory = logFiles.directory();
         this.config = config;
         this.commitMark = commitMark;
+        this.committedTerm = committedTerm;
         this.nowMs = nowMs;
         this.lastStop = lastStop;
         this.losses = losses;
@@ -171,6 +175,9 @@ public final class Recovery {
                         (reason == null ? "the log ends at index " + state.lastIndex() : reason) + ", though index "
                                 + commitMark + " was durable and committed",
                         gap ? null : spotHere(later.isEmpty() ? Long.MAX_VALUE : file.size()));
+            }
+            if (state.termStarts().lastTerm() < committedTerm) {
+                return damagedHere("is outdated: it lacks the committed entries of term " + committedTerm, null);
             }
             if (losses == Losses.ACCEPTED && state.endOffset() < state.logStartOffset()) {
                 return damagedHere("no data is left after the log start offset", null);
