@@ -24,6 +24,7 @@ abstract class CompactedLog {
     static final long EVERYWHERE = Long.MAX_VALUE;
 
     final LogFixture fixture = new LogFixture();
+    int term = 1;
 
     @BeforeEach
     void open() throws IOException {
@@ -42,7 +43,7 @@ abstract class CompactedLog {
     }
 
     void append(String key, String value) {
-        fixture.log.append(record(key, value, fixture.now), 1, fixture.now);
+        fixture.log.append(record(key, value, fixture.now), term, fixture.now);
     }
 
     /** Closes the active segment, and commits all. */

@@ -34,9 +34,9 @@ public final class LogFixture {
     /** Small segments and a dense index, so that little data exercises all. */
     public static final LogConfig SMALL = new LogConfig(1024, 1000, 100, 0, false, 60_000, 100, 300);
 
-    public final MemoryFileSystem disk = new MemoryFileSystem();
+    public final MemoryFileSystem disk;
     /** The disk as the log sees it. */
-    public FileSystem files = disk;
+    public FileSystem files;
 
     public Path root = ROOT;
 
@@ -62,6 +62,15 @@ public final class LogFixture {
     public long recheckMs;
 
     LogRules rules = LogRules.LOG;
+
+    public LogFixture() {
+        this(new MemoryFileSystem());
+    }
+
+    LogFixture(MemoryFileSystem disk) {
+        this.disk = disk;
+        this.files = disk;
+    }
 
     /** Any settings: from those with which little data fills many segments to those with which all stays in one, or in memory. */
     public void drawSettings(Random random) {
@@ -109,7 +118,10 @@ public final class LogFixture {
     }
 
     public PartitionLog open() throws IOException {
-        OpenResult result = tryOpen();
+        return start(tryOpen());
+    }
+
+    PartitionLog start(OpenResult result) {
         assertThat(result).isInstanceOf(OpenResult.Opened.class);
         log = ((OpenResult.Opened) result).log();
         report = ((OpenResult.Opened) result).report();

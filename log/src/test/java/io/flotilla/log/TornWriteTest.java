@@ -1,16 +1,20 @@
 package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.FileDamage;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.redo.RedoJournal;
+import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
@@ -184,6 +188,83 @@ class TornWriteTest extends RecoveryFixture {
         assertThat(fixture.log.flags().isForgetful()).isFalse();
         assertThat(fixture.report.cutBytes()).isEqualTo(514);
         fixture.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2000, 5_000_000})
+    void aBatchInATornBatchsValueIsNoLaterBatch(int padding) throws IOException {
+        fixture.open();
+        ByteBuf inner = Batches.records(Compression.NONE, 50, 1).setLong(0, 1);
+        fixture.log.append(Batches.records(Compression.NONE, padding, 1), 1, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        write(segment(0), 600, inner.nioBuffer());
+        inner.release();
+        LogFixture headless = new LogFixture(fixture.disk.copy());
+        truncate(segment(0), padding - 100);
+
+        assertThat(fixture.open().lastIndex()).isZero();
+        assertThat(fixture.log.flags().isForgetful()).isFalse();
+        assertThat(fixture.log.flags().isIncomplete()).isFalse();
+
+        FileDamage.ZEROED_SECTOR.apply(headless.disk, segment(0), 0, Seeds.random(1));
+        headless.disk.powerLoss(Seeds.random(1));
+        assertThat(headless.open().flags().isForgetful()).isFalse();
+    }
+
+    /** Each lost sector of these values changes one bit or none. */
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 0", "true, 65536"})
+    void aPowerLossAloneNeverNeedsAnOperator(boolean hasPeers, int redoBytes) throws IOException {
+        fixture.config = LogConfig.DEFAULT;
+        fixture.redoBytes = redoBytes;
+        fixture.open();
+        fixture.directory.raiseFormat(RedoJournal.REQUIRED_SINCE_FORMAT);
+        append(2);
+        fixture.log.append(CompactedLog.record("key", ("\0".repeat(511) + "@").repeat(3), 1), 1, 0);
+        fixture.killBeforeTheSync();
+        int incomplete = 0;
+        for (int seed = 0; seed < 200; seed++) {
+            LogFixture life = new LogFixture(fixture.disk.copy());
+            life.hasPeers = hasPeers;
+            life.disk.powerLoss(Seeds.random(seed));
+
+            assertThat(life.open().lastIndex()).isBetween(2L, 3L);
+            assertThat(life.log.flags().isForgetful()).as("seed %d", seed).isFalse();
+            incomplete += life.log.flags().isIncomplete() ? 1 : 0;
+            life.kill();
+        }
+        assertThat(incomplete).isBetween(1, 100);
+    }
+
+    @Test
+    void theVoteFloorOfAnAmbiguousTailSurvivesACrashAtEveryStepOfTheCut() throws IOException {
+        fixture.config = LogConfig.DEFAULT;
+        fixture.open();
+        fixture.log.append(Batches.records(Compression.NONE, 2000, 1, 2), 1, 0);
+        fixture.log.append(Batches.leaderChange(1, 2), 2, 0);
+        fixture.log.append(Batches.records(Compression.NONE, 100, 1), 2, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        clearSector(segment(0), 1024);
+        fixture.disk.powerLoss(Seeds.random(1));
+        boolean crashed = true;
+        for (int changes = 0; crashed; changes++) {
+            LogFixture life = new LogFixture(fixture.disk.copy());
+            int[] left = {changes};
+            life.disk.setFaults((kind, path) -> {
+                if (kind.isChange() && left[0]-- <= 0) {
+                    throw new IOException("killed");
+                }
+            });
+            crashed = catchThrowable(life::tryOpen) != null;
+            life.tasks.clear();
+            life.disk.setFaults(Faults.none());
+            life.disk.powerLoss(Seeds.random(changes));
+
+            assertThat(life.open().lastIndex()).isZero();
+            assertThat(life.log.flags().voteFloor()).isEqualTo(new VoteFloor(2, 4));
+        }
     }
 
     /** Its second sector has only the value's last byte and the header count, which is 0. */

@@ -38,7 +38,7 @@ abstract class TransactionalLog extends CompactedLog {
                     .transactional()
                     .append(fixture.now, key, value)
                     .build();
-            fixture.log.append(batch, 1, fixture.now);
+            fixture.log.append(batch, term, fixture.now);
         }
     }
 
@@ -47,7 +47,7 @@ abstract class TransactionalLog extends CompactedLog {
     }
 
     void end(TransactionMarker marker) {
-        fixture.log.append(marker.toBatch(UnpooledByteBufAllocator.DEFAULT, fixture.now), 1, fixture.now);
+        fixture.log.append(marker.toBatch(UnpooledByteBufAllocator.DEFAULT, fixture.now), term, fixture.now);
     }
 
     void commitAll() {

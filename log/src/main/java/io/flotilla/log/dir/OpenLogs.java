@@ -242,7 +242,7 @@ final class OpenLogs {
                         request.files(),
                         request.config(),
                         insistOn,
- insistOn == 0 ? 0 : journal.committedTerm(id.group()),
+                        insistOn == 0 ? 0 : journal.committedTerm(id.group()),
                         nowMs,
                         lastStop,
                         request.losses(),

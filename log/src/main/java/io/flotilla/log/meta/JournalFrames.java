@@ -90,7 +90,9 @@ final class JournalFrames {
 
     private static int known(GroupState state) {
         int termsBelow = Math.max(0, state.term() - state.committedTerm());
-        return state.committedTerm() > 0 && termsBelow <= Byte.MAX_VALUE - KNOWN_WITH_TERM ? KNOWN_WITH_TERM + termsBelow : 1;
+        return state.committedTerm() > 0 && termsBelow <= Byte.MAX_VALUE - KNOWN_WITH_TERM
+                ? KNOWN_WITH_TERM + termsBelow
+                : 1;
     }
 
     /**

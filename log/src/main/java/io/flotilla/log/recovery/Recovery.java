@@ -90,7 +90,7 @@ public final class Recovery {
             LogFiles logFiles,
             LogConfig config,
             long commitMark,
- int committedTerm,
+            int committedTerm,
             long nowMs,
             LastStop lastStop,
             Losses losses,
