@@ -38,6 +38,12 @@ final class CheckedRanges {
         last.add(from, to);
     }
 
+    /** The positions from one to before another need a new check. */
+    void remove(long segment, long from, long to) {
+        bySegment.computeIfPresent(segment, (base, ranges) -> ranges.without(from, to));
+        lastSegment = -1;
+    }
+
     /** What is known of a segment, for another thread. */
     FileRanges of(long segment) {
         FileRanges ranges = bySegment.get(segment);

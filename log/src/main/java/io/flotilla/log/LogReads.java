@@ -251,6 +251,8 @@ final class LogReads {
             long length = Math.min(
                     Math.min(Math.max(read.end() - read.start(), LEAST_READ_AHEAD_BYTES), MOST_READ_AHEAD_BYTES),
                     range.end() - read.end());
+            // The next read will find these bytes in the page cache, and must check them all the same.
+            checked.remove(range.baseOffset(), read.end(), read.end() + length);
             store.reads().execute(() -> {
                 boolean fromDisk = reader.prefetch(range, read.end(), length);
                 loop.execute(() -> place.setCold(fromDisk));

@@ -172,6 +172,27 @@ class SendTest {
     }
 
     @Test
+    void checkedBytesThatComeFromTheDiskAreCheckedAgain() throws IOException {
+        disk.cold = true;
+        assertSends(true, 3, 8, MAX_BYTES);
+        fixture.disk.flip(segment(0), 3L * sizes.get(0) + 1000, 0x10);
+
+        assertThat(send(3, 8, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
+    void checkedBytesThatWereReadAheadAreCheckedAgain() throws IOException {
+        fixture.disk.flip(segment(0), 5L * sizes.get(0) + 1000, 0x10);
+        disk.cold = true;
+        sent(0, 5, MAX_BYTES).release();
+        disk.cold = false;
+
+        assertThat(send(5, 10, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
     void aCheckExpiresAlsoWhenTheClockIsSetBack() throws IOException {
         forget();
         sent(3, 8, MAX_BYTES).release();
@@ -317,10 +338,10 @@ class SendTest {
         disk.prefetched.clear();
         // It was in the system's memory for this reader, but what follows may not be: that is looked at once more.
         sent(5, BATCHES, read).release();
-        assertThat(disk.prefetched).hasSize(2);
+        assertThat(disk.prefetched).anyMatch(range -> range.get(0) == 2L * read);
         disk.prefetched.clear();
         sent(10, BATCHES, read).release();
-        assertThat(disk.prefetched).hasSize(1);
+        assertThat(disk.prefetched).isNotEmpty().allMatch(range -> range.get(0) < 11L * sizes.get(0));
         closeAll();
     }
 }

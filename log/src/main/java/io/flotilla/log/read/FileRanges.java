@@ -43,6 +43,20 @@ public final class FileRanges {
         count = newCount;
     }
 
+    /** Returns these ranges without the positions from one to before another. */
+    public FileRanges without(long from, long to) {
+        FileRanges rest = new FileRanges();
+        for (int i = 0; i < count; i++) {
+            if (bounds[2 * i] < from) {
+                rest.add(bounds[2 * i], Math.min(from, bounds[2 * i + 1]));
+            }
+            if (bounds[2 * i + 1] > to) {
+                rest.add(Math.max(to, bounds[2 * i]), bounds[2 * i + 1]);
+            }
+        }
+        return rest;
+    }
+
     /** Where the range ends that holds a position; the position itself if none does. */
     public long endFrom(long position) {
         for (int i = 0; i < count; i++) {

@@ -3,6 +3,7 @@ package io.flotilla.log.read;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.log.segment.BatchFileScan;
 import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.Places;
@@ -77,6 +78,10 @@ final class FileSelection {
             return null;
         }
         boolean fromDisk = file.prefetch(start, end - start);
+        // The earlier check was of the page cache, which has lost these bytes since.
+        if (fromDisk && new BatchFileScan(file, start, end).run(intact -> null) != null) {
+            return null;
+        }
         ReadResult result = new ReadResult.Batches(
                 FileBytes.of(file, Arrays.copyOf(ranges, 2 * count)),
                 selection.firstIndex(),

@@ -24,7 +24,7 @@ public final class StorageProperties {
             .byDefault("300000")
             .doc(
                     "How long stored records that this broker has written or checked are sent to consumers straight from the file"
-                            + " (sendfile), without being checked again, in milliseconds. What the disk changes within this time is"
+                            + " (sendfile), without being checked again, in milliseconds. A read that waits for the disk checks them anyway. Other changes within this time are"
                             + " not noticed by the broker, but by consumers that check. 0: every read checks what it reads, and"
                             + " copies it for that.");
 
