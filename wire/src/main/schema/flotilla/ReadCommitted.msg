@@ -13,3 +13,4 @@ response
   errorCode     int16      # OFFSET_OUT_OF_RANGE: not there, or not known there to be committed
   records       records?
   committedIndex int64 = -1 tag 0   # later entries may be of another history; -1 from a broker that sends only committed ones
+  startOffset   int64 tag 1   # with OFFSET_OUT_OF_RANGE: it has no earlier records on its disk

@@ -71,6 +71,7 @@ class BrokerTest {
         Files.writeString(
                 owner,
                 Files.readString(owner)
+                        .replaceAll("id_crc.*\n", "")
                         .replace("topic_id: AAAAAAAAAAAAAAAAAAAAAQ", "topic_id: BBBBBBBBBBBBBBBBBBBBBQ"));
 
         Broker broken = start();

@@ -113,6 +113,31 @@ class TieredLogTest {
         assertThat(leader.log.localStartOffset()).isZero();
     }
 
+    @Test
+    void aDeletedSegmentThatTheStoreHoldsCostsNoRecord() throws IOException {
+        appendUpload();
+        commitAll(leader);
+        leader.close();
+        leader.disk.delete(SegmentFiles.log(leader.path(), 0));
+
+        assertThat(leader.open().logStartOffset()).isZero();
+        assertThat(leader.log.localStartOffset()).isPositive();
+    }
+
+    @Test
+    void deletedSegmentsThatTheStoreLacksDoNotExpireItsObjects() throws IOException {
+        appendUpload();
+        commitAll(leader);
+        leader.close();
+        for (long base = 0; base < 40; base++) {
+            leader.disk.delete(SegmentFiles.log(leader.path(), base));
+        }
+
+        assertThat(leader.tryOpen()).isInstanceOfSatisfying(OpenResult.Damaged.class, damaged -> assertThat(
+                        damaged.damage().reason())
+                .contains("object store"));
+    }
+
     /** KAFKA-15351. */
     @Test
     void theLocalStartIsNotTheLogStartAlsoAfterACrash() throws IOException {

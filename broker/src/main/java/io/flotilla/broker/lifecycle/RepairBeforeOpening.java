@@ -53,6 +53,8 @@ final class RepairBeforeOpening {
     private final CompletableFuture<OpenResult.Opened> opened = new CompletableFuture<>();
     /** The brokers that answered in this round, but could not repair the spot. */
     private final Set<Integer> unhelpful = new HashSet<>();
+    /** Those of them that have no records before this log's oldest segment. */
+    private final Set<Integer> trimmed = new HashSet<>();
     /** Null until the log turns out to be corrupt. */
     private UnopenedLog log;
 
@@ -134,6 +136,14 @@ final class RepairBeforeOpening {
         again(damaged.spot());
     }
 
+    /** The cluster metadata is of no use without its beginning. */
+    private boolean isMissingEverywhere(DamagedSpot spot) {
+        return !id.equals(PartitionId.METADATA)
+                && spot.segment() < log.startOffset()
+                && !members().isEmpty()
+                && trimmed.containsAll(members());
+    }
+
     private List<Integer> members() {
         return id.equals(PartitionId.METADATA)
                 ? peers.others()
@@ -165,7 +175,10 @@ final class RepairBeforeOpening {
 
     private void fill(DamagedSpot spot, List<Integer> brokers, int next) {
         if (next == brokers.size()) {
-            if (spot.isCommitted()) {
+            if (losses == Losses.DEFERRED && isMissingEverywhere(spot)) {
+                losses = Losses.TRIMMED;
+                attempt();
+            } else if (spot.isCommitted()) {
                 considerBeginningAnew(spot);
             } else if (isOverdue || unhelpful.containsAll(members())) {
                 losses = Losses.FETCHED;
@@ -260,6 +273,7 @@ final class RepairBeforeOpening {
             return;
         }
         isMisfit = false;
+        trimmed.clear();
         unhelpful.clear();
         try {
             if (log == null) {
@@ -288,6 +302,9 @@ final class RepairBeforeOpening {
 
     private void put(DamagedSpot spot, PeerCopies.Entries entries, List<Integer> brokers, int next) {
         if (!entries.batches().isReadable()) {
+            if (entries.startOffset() >= log.startOffset()) {
+                trimmed.add(brokers.get(next));
+            }
             unhelpful.add(brokers.get(next));
             fill(spot, brokers, next + 1);
             return;

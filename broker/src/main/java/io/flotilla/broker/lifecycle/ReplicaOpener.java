@@ -223,6 +223,10 @@ public final class ReplicaOpener {
             ByteBuf members = Unpooled.buffer();
             ConfigurationCodec.write(members, directory.logs().hasLost(logId) ? Configuration.NONE : terms.members());
             OpenResult result = openLog(logId, directory, ByteBufUtil.getBytes(members), losses, config);
+            boolean isOwnAndCorrupt = result instanceof OpenResult.Damaged damaged && damaged.remains() != null;
+            if (isOwnAndCorrupt && terms.alone() && !isMetadata && rebuildSnapshot(logId, directory, config)) {
+                result = openLog(logId, directory, ByteBufUtil.getBytes(members), losses, config);
+            }
             if (result instanceof OpenResult.Damaged damaged && damaged.canBeSetAside() && losses != Losses.REFUSED) {
                 // Nothing of it can be kept; what others know of it is fetched from them, and this replica remembers
                 // nothing.
@@ -233,6 +237,20 @@ public final class ReplicaOpener {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private boolean rebuildSnapshot(LogId logId, LogDirectory directory, TopicConfig config) throws IOException {
+        ByteBuf alone = Unpooled.buffer();
+        ConfigurationCodec.write(alone, Configuration.of(nodeId));
+        LogConfig logConfig = logConfig(config, new PartitionId(logId.topicId(), logId.partition()));
+        return !config.tiering().enabled()
+                && directory
+                        .logs()
+                        .rebuildSnapshot(
+                                logId,
+                                ByteBufUtil.getBytes(alone),
+                                logConfig,
+                                environment.clock().millis());
     }
 
     /**

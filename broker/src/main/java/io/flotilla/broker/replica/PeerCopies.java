@@ -64,10 +64,11 @@ public final class PeerCopies {
     /**
      * A peer's entries.
      *
-     * @param batches empty if the peer's open log lacks the index; the receiver releases them
+     * @param batches empty if the peer's log lacks the index; the receiver releases them
      * @param committedIndex later entries may be of another history
+     * @param startOffset without batches: the peer has no earlier records on its disk
      */
-    public record Entries(ByteBuf batches, long committedIndex) {}
+    public record Entries(ByteBuf batches, long committedIndex, long startOffset) {}
 
     /** Reads whole batches from an index on, also from a log that is corrupt elsewhere. */
     public CompletableFuture<Entries> read(int broker, PartitionId partition, long firstIndex) {
@@ -82,12 +83,12 @@ public final class PeerCopies {
                 .thenApply(response -> {
                     ErrorCode error = ErrorCode.of(response.errorCode());
                     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
-                        return new Entries(Unpooled.EMPTY_BUFFER, 0);
+                        return new Entries(Unpooled.EMPTY_BUFFER, 0, response.startOffset());
                     } else if (error != ErrorCode.NONE || response.records() == null) {
                         throw new IllegalStateException("broker " + broker + " answers " + error);
                     }
                     long committed = response.committedIndex();
-                    return new Entries(response.records().retain(), committed < 0 ? Long.MAX_VALUE : committed);
+                    return new Entries(response.records().retain(), committed < 0 ? Long.MAX_VALUE : committed, 0);
                 });
     }
 

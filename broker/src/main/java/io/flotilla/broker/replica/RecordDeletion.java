@@ -126,7 +126,9 @@ final class RecordDeletion {
             return 0;
         }
         // Without its objects, the log starts where every replica still has it.
-        long start = replica.config().tiering().discards() ? log.manifest().localStartOffset() : 0;
+        long start = replica.config().tiering().discards()
+                ? Math.max(log.manifest().localStartOffset(), log.localStartOffset())
+                : 0;
         return Math.max(start, replica.tableHold().limitRetention(expiredBelow()));
     }
 

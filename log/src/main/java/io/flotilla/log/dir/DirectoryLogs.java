@@ -13,6 +13,7 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.RepairResult;
 import io.flotilla.log.recovery.LogBuilder;
+import io.flotilla.log.recovery.SnapshotRebuild;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.snapshot.Snapshot;
@@ -174,6 +175,22 @@ public final class DirectoryLogs {
     public RepairResult repair(LogId id, DamagedSpot spot, ByteBuf batches, boolean peersMayLag) throws IOException {
         beforeChange(id);
         return open.repair(filesOf(id), spot, batches, peersMayLag);
+    }
+
+    /** Runs {@link SnapshotRebuild} on the closed, untiered log of a sole replica. Returns whether it wrote a snapshot. */
+    public boolean rebuildSnapshot(LogId id, byte[] configuration, LogConfig config, long nowMs) throws IOException {
+        beforeChange(id);
+        HardStateJournal journal = requireJournal();
+        return new SnapshotRebuild(
+                        directory.files(),
+                        filesOf(id),
+                        config,
+                        nowMs,
+                        directory.identity().formatVersion())
+                .run(
+                        configuration,
+                        journal.committed(id.group()),
+                        journal.load(id.group()).term());
     }
 
     /**

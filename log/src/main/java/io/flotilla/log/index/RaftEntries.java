@@ -20,6 +20,13 @@ public final class RaftEntries {
     private long[] indexes = new long[4];
     private int size;
 
+    /** Returns the empty list of a log that has dropped this many Raft entries. */
+    public static RaftEntries after(long dropped) {
+        RaftEntries entries = new RaftEntries();
+        entries.dropped = dropped;
+        return entries;
+    }
+
     /** The offset that a record appended right after this index gets: how many records there are up to the index. */
     public long offsetAfter(long index) {
         return index - dropped - countUpTo(index);

@@ -28,6 +28,7 @@ public final class PartitionMetadata {
     /** The first format version whose brokers read the {@link #configuration}. */
     public static final int CONFIGURATION_SINCE_FORMAT = 5;
 
+    private static final String ID_CRC = "id_crc";
     private static final String CONFIGURATION = "configuration";
     private static final String CONFIGURATION_CRC = "configuration_crc";
 
@@ -84,6 +85,9 @@ public final class PartitionMetadata {
                 PropertyLines.required(values, "topic"),
                 Ids.parse(PropertyLines.required(values, "topic_id")),
                 Integer.parseInt(PropertyLines.required(values, "partition")));
+        if (values.containsKey(ID_CRC) && !checksum(id).equals(values.get(ID_CRC))) {
+            throw new IllegalArgumentException("the topic and partition do not match their CRC");
+        }
         if (!values.containsKey(CONFIGURATION) && !values.containsKey(CONFIGURATION_CRC)) {
             return new PartitionMetadata(id, null);
         }
@@ -105,10 +109,16 @@ public final class PartitionMetadata {
         if (configuration != null) {
             // Before a required line, so that a truncated file cannot pass for one without a configuration.
             text += CONFIGURATION + ": " + HexFormat.of().formatHex(configuration) + "\n" + CONFIGURATION_CRC + ": "
-                    + checksum(configuration) + "\n";
+                    + checksum(configuration) + "\n" + ID_CRC + ": " + checksum(id) + "\n";
         }
         text += "partition: " + id.partition() + "\n";
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Without it, a flipped bit could make the log pass for another partition's. */
+    private static String checksum(LogId id) {
+        return checksum(
+                (Ids.format(id.topicId()) + " " + id.topic() + " " + id.partition()).getBytes(StandardCharsets.UTF_8));
     }
 
     private static String checksum(byte[] bytes) {

@@ -182,6 +182,9 @@ public final class Recovery {
             if (losses == Losses.ACCEPTED && state.endOffset() < state.logStartOffset()) {
                 return damagedHere("no data is left after the log start offset", null);
             }
+            if (start.hasGapAfterTier()) {
+                return start.gapAfterTier();
+            }
             LossEvidence evidence = reason == null ? null : evidence(scan, later);
             boolean isDamage = evidence == LossEvidence.CORRUPT_TAIL
                     || evidence == LossEvidence.AMBIGUOUS_TAIL && scan.hasFlippedBit();

@@ -11,6 +11,7 @@ import io.flotilla.log.model.DamagedSpot;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.Remains;
 import io.flotilla.log.recovery.Recovery.Outcome;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogState;
@@ -27,10 +28,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The first half of {@link Recovery}: finds the newest snapshot that matches the segment files. Blocking; used once. */
 @NullMarked
 final class SnapshotRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotRecovery.class);
+
     private final FileSystem files;
     private final LogFiles logFiles;
     private final Path directory;
@@ -50,7 +55,12 @@ final class SnapshotRecovery {
 
     private long commitMark;
     private long scanned;
+    /** No peer can restore missing oldest segments, and the rest of the log is useful without them. */
+    private boolean mayTrim;
+
     private boolean isFromOlderSnapshot;
+    /** The replay covers all segments, after a snapshot that did not match them. */
+    private boolean isFromFirstSegment;
 
     /** The index in the newest snapshot's name, even if that file is corrupt; 0 if there is none. */
     private long newestSnapshotIndex;
@@ -61,7 +71,7 @@ final class SnapshotRecovery {
     /** Compaction has rewritten the segments below this offset since the snapshot was written. */
     private long compactedTo;
 
-    /** Retention or tiered storage has dropped the segments below this offset since the snapshot was written. */
+    /** Retention, tiered storage or an operator has removed the segments below this offset since the snapshot was written. */
     private long droppedBelow;
 
     SnapshotRecovery(
@@ -101,6 +111,13 @@ final class SnapshotRecovery {
             return new Outcome.Damaged(
                     new Damage(directory, 0, reason), null, Remains.withoutBeginning(LogEnd.offset(files, directory)));
         }
+        mayTrim = !isCheckedInFull && losses != Losses.FETCHED && losses != Losses.DEFERRED;
+        Snapshot newest = snapshots.get(0);
+        if (mayTrim && losses == Losses.REFUSED && hasRolledSince(newest)) {
+            // A newer snapshot may be gone, and compaction may have rewritten the segment in which this one ends.
+            isFromOlderSnapshot = true;
+            snapshots.add(beforeFirstSegment(newest));
+        }
         Outcome damaged = null;
         for (Snapshot snapshot : snapshots) {
             commitMark = Math.max(commitMark, snapshot.index());
@@ -112,14 +129,48 @@ final class SnapshotRecovery {
                 damage = checkBatches();
             }
             if (damage == null) {
+                isFromFirstSegment = damaged != null && state.lastIndex() < state.firstIndex();
                 return null;
             }
             damaged = damaged == null ? damage : damaged;
-            if (notes.isEmpty()) {
+            if (!isFromOlderSnapshot) {
                 break;
             }
         }
         return damaged;
+    }
+
+    private boolean hasRolledSince(Snapshot snapshot) {
+        long active = snapshot.segments().get(snapshot.segments().size() - 1).baseOffset();
+        return !present.isEmpty() && present.get(present.size() - 1) > active;
+    }
+
+    /** Returns the state from which a new follower would replay the segments. A state shares its snapshot's parts, hence the copies. */
+    private Snapshot beforeFirstSegment(Snapshot snapshot) {
+        LogState listed = new LogState(Snapshot.decode(snapshot.encode()));
+        listed.removeSegmentsBelow(present.get(0));
+        return Snapshot.decode(Snapshots.base(listed).encode());
+    }
+
+    /** After the replay: whether missing segments separate the local records from tiered ones, which a new log start would delete. */
+    boolean hasGapAfterTier() {
+        return losses == Losses.REFUSED && leavesGapAfterTier(droppedBelow);
+    }
+
+    Outcome gapAfterTier() {
+        long tieredEnd = state.manifest().latest().endOffset();
+        String reason = "lacks offsets " + tieredEnd + " to " + (droppedBelow - 1)
+                + ", which the object store does not have either";
+        return new Outcome.Damaged(
+                new Damage(directory, 0, reason),
+                null,
+                new Remains(state.logStartOffset(), tieredEnd, state.endOffset()));
+    }
+
+    private boolean leavesGapAfterTier(long localStart) {
+        Manifest manifest = state.manifest().latest();
+        return manifest.endOffset() < localStart
+                && !manifest.from(state.latestLogStart()).isEmpty();
     }
 
     LogState state() {
@@ -152,9 +203,18 @@ final class SnapshotRecovery {
         }
         if (isFromOlderSnapshot && losses != Losses.ACCEPTED) {
             // Only decided transactions are compacted. The replay missed the markers that compaction has removed too.
-            state.transactions().forgetOpenBelow(compactedTo);
+            state.transactions()
+                    .forgetOpenBelow(isFromFirstSegment ? state.compaction().alteredTo() : compactedTo);
         }
-        if (state.manifest().latest().localStartOffset() < droppedBelow) {
+        if (state.manifest().latest().endOffset() < droppedBelow) {
+            if (state.latestLogStart() < droppedBelow) {
+                LOG.error(
+                        "{}: offsets {} to {} are lost, because their segments are missing. The log now starts at offset {}",
+                        directory.getFileName(),
+                        state.latestLogStart(),
+                        droppedBelow - 1,
+                        droppedBelow);
+            }
             state.advanceLogStart(droppedBelow);
         }
     }
@@ -188,7 +248,7 @@ final class SnapshotRecovery {
 
     /** Holds the files against the snapshot's list, and gives the segment to be appended to its indexes. */
     private @Nullable Outcome checkSegments() throws IOException {
-        if (!notes.isEmpty() && !present.isEmpty()) {
+        if (!present.isEmpty() && (!notes.isEmpty() || canTrim())) {
             // An older snapshot may list segments that retention has removed since.
             dropMissingBefore(present.get(0));
         }
@@ -214,7 +274,7 @@ final class SnapshotRecovery {
                     return damagedIn(segment, new Damage(file, size, "its end cannot be read"));
                 }
                 if (last) {
-                    String reason = notes.isEmpty() ? null : CompactedScan.objection(handle, segment, state);
+                    String reason = isFromOlderSnapshot ? CompactedScan.objection(handle, segment, state) : null;
                     if (reason != null) {
                         return damagedIn(segment, new Damage(file, 0, reason));
                     }
@@ -227,6 +287,11 @@ final class SnapshotRecovery {
             }
         }
         return null;
+    }
+
+    /** A forced recovery keeps the tiered records before a gap. A sole replica checks for one after the replay, which may find uploads. */
+    private boolean canTrim() {
+        return mayTrim && (losses == Losses.REFUSED || !leavesGapAfterTier(present.get(0)));
     }
 
     /** Reads every batch that the snapshot covers; returns null if all are intact. */

@@ -47,6 +47,7 @@ public final class UnopenedLog {
     private final Path directory;
     private final Snapshot snapshot;
     private final long committedIndex;
+    private final long startOffset;
     /** Where the last successful read began. A long repair would otherwise walk its segment once per request. */
     private volatile @Nullable Place lastRead;
 
@@ -56,9 +57,18 @@ public final class UnopenedLog {
         this.directory = directory;
         this.snapshot = newestSnapshot(this.files, directory);
         this.committedIndex = Math.max(commitMark, snapshot.index());
+        this.startOffset = SegmentFiles.numbers(files, directory, SegmentFiles.LOG).stream()
+                .findFirst()
+                .orElse(0L);
     }
 
-    private static Snapshot newestSnapshot(FileSystem files, Path directory) throws IOException {
+    /** Returns the base offset of the oldest segment that existed before any repair; 0 if none did. */
+    public long startOffset() {
+        return startOffset;
+    }
+
+    /** Returns the newest intact snapshot, or that of an empty log. */
+    static Snapshot newestSnapshot(FileSystem files, Path directory) throws IOException {
         List<Long> indexes = SegmentFiles.numbers(files, directory, SegmentFiles.SNAPSHOT);
         for (int i = indexes.size() - 1; i >= 0; i--) {
             try {
@@ -68,6 +78,12 @@ public final class UnopenedLog {
             }
         }
         return Snapshots.empty(new byte[0]);
+    }
+
+    /** Whether an index precedes the segment at {@link #startOffset}. */
+    public boolean startsAfter(long index) {
+        return snapshot.segments().stream()
+                .anyMatch(segment -> segment.baseOffset() == startOffset && segment.baseIndex() > index);
     }
 
     /** Returns the index up to which this log is known to be committed. */

@@ -356,6 +356,11 @@ public final class LogState {
         return start;
     }
 
+    /** The log start offset once the whole log is committed. */
+    public long latestLogStart() {
+        return logStarts.stream().mapToLong(LogStart::offset).reduce(logStartOffset, Math::max);
+    }
+
     /** Frees the indexes of closed segments that cannot change and whose index files are written. */
     public void dropIndexes(long durableIndex) {
         segments.dropIndexes(Math.min(durableIndex, committedIndex));
@@ -387,11 +392,10 @@ public final class LogState {
      * The state as of the last index, for when that is committed. It shares its parts: encode it before anything changes.
      */
     public Snapshot snapshot() {
-        long start = logStarts.stream().mapToLong(LogStart::offset).reduce(logStartOffset, Math::max);
         return new Snapshot(
                 lastIndex,
                 termStarts.lastTerm(),
-                start,
+                latestLogStart(),
                 segments.stream().map(Segment::state).toList(),
                 raftEntries,
                 termStarts,

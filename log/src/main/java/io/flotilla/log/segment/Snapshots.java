@@ -44,24 +44,27 @@ public final class Snapshots {
      * @param manifest gives the index, the term and the end offset. The index equals that offset, because no Raft entry precedes it.
      */
     public static Snapshot restored(byte[] configuration, long logStartOffset, Manifest manifest) {
-        return restored(configuration, logStartOffset, manifest.endOffset(), manifest.term(), manifest);
+        return startingAt(
+                configuration, logStartOffset, manifest.endOffset(), manifest.endOffset(), manifest.term(), manifest);
     }
 
     /** The state before the first batch of a log that is restored from a copy. */
     public static Snapshot restored(byte[] configuration, Generation copy) {
         long base = copy.baseOffset();
-        return restored(configuration, copy.startOffset(), base, base == 0 ? 0 : 1, Manifest.EMPTY);
+        return startingAt(configuration, copy.startOffset(), base, base, base == 0 ? 0 : 1, Manifest.EMPTY);
     }
 
-    private static Snapshot restored(byte[] configuration, long logStartOffset, long end, int term, Manifest manifest) {
+    /** The state of a log that knows no producers, and whose first segment begins at offset {@code end}, after {@code index}. */
+    public static Snapshot startingAt(
+            byte[] configuration, long logStartOffset, long end, long index, int term, Manifest manifest) {
         TermStarts terms = new TermStarts();
-        terms.append(term, end, end);
+        terms.append(term, index, end);
         return new Snapshot(
-                end,
+                index,
                 term,
                 logStartOffset,
-                List.of(new SegmentState(end, end + 1, 0, RecordBatch.NO_TIMESTAMP, end)),
-                new RaftEntries(),
+                List.of(new SegmentState(end, index + 1, 0, RecordBatch.NO_TIMESTAMP, end)),
+                RaftEntries.after(index - end),
                 terms,
                 List.of(new Configuration(0, configuration)),
                 new ProducerState(),

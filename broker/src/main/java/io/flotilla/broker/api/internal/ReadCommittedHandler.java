@@ -66,6 +66,9 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
     private ReadCommittedResponse readUnopened(PartitionId id, UnopenedLog log, long firstIndex, int maxBytes) {
         try {
             ByteBuf batches = log.read(firstIndex, maxBytes);
+            if (!batches.isReadable() && log.startsAfter(firstIndex)) {
+                return outOfRange(log.startOffset());
+            }
             // A log that opened meanwhile may have changed under the read.
             return batches.isReadable() && replicas.unopened(id) == log
                     ? entries(batches, log.committedIndex())
@@ -109,7 +112,14 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
         if (result instanceof ReadResult.Unavailable) {
             return error(ErrorCode.REPLICA_NOT_AVAILABLE);
         }
-        return error(ErrorCode.OFFSET_OUT_OF_RANGE);
+        return outOfRange(replica.log().localStartOffset());
+    }
+
+    private static ReadCommittedResponse outOfRange(long startOffset) {
+        return ReadCommittedResponse.builder()
+                .errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code())
+                .startOffset(startOffset)
+                .build();
     }
 
     @Override

@@ -104,7 +104,7 @@ class ForceDamagedReplicaTest extends DamageFixture {
     }
 
     @Test
-    void theOnlyReplicaBeginsAnewWhereNothingTellsWhatItsLogIs() throws IOException {
+    void theOnlyReplicaKeepsItsOffsetsWithoutSnapshotsAndRecords() throws IOException {
         produceAlone();
         cluster.deleteRecords(1, 1);
         cluster.broker(1).markCommitted();
@@ -115,12 +115,9 @@ class ForceDamagedReplicaTest extends DamageFixture {
             }
         }
         cluster.start(1);
-        assertThat(cluster.replica(1)).isNull();
 
-        recover();
-        cluster.produce(1, Batches.of("d"));
-        assertThat(cluster.records(1)).containsExactly("0:d");
-        assertThat(disk().list(DATA)).anyMatch(name -> name.endsWith("-stray"));
+        cluster.produce(cluster.awaitLeader(), Batches.of("d"));
+        assertThat(cluster.records(1)).containsExactly("1:d");
     }
 
     /** Others could mend it, and are lost for good. */
