@@ -30,6 +30,17 @@ class RestoredVolumeTest {
     private CalmCluster cluster = new CalmCluster();
 
     @Test
+    void aVolumeWithoutItsVoteJournalRejoinsWithoutAnotherRestart() throws IOException {
+        begin(1, 2, 3);
+        long end = write("t");
+        cluster.broker(2).kill();
+        cluster.broker(2).disk().files().delete(Path.of("/data/hard-state.journal"));
+        start(2);
+
+        awaitReplicated("t", 3, end);
+    }
+
+    @Test
     void aSnapshotOfARunningBrokerElectsNoLeaderThatLacksRecords() {
         begin(1, 2, 3);
         MemoryFileSystem snapshot = snapshot(2);

@@ -28,11 +28,16 @@ final class Rereplication {
     void startIfOutdated() {
         if (!replica.isElected()
                 && replica.leaderId() != RaftCore.NO_NODE
-                && replica.config().compact()
+                && mayLackTombstones()
                 && log.flags().isOutdated()
                 && replica.group().core().isForgetful()) {
             replica.beginAnew("it may hold records that all other replicas have deleted, so it is re-replicated");
         }
+    }
+
+    /** The metadata log counts as compacted, but has no tombstones. */
+    private boolean mayLackTombstones() {
+        return replica.config().compact() && !replica.id().equals(PartitionId.METADATA);
     }
 
     /** The leader has purged tombstones or markers that this log lacks. */
@@ -43,13 +48,13 @@ final class Rereplication {
 
     /**
      * Re-replicates a compacted log that rejoins its group, because the other replicas kept no tombstones for it while it was no member.
-     * The metadata log has no tombstones. Unlike {@link #startAsStale}, this also covers purges before format version 4, which left no
+     * Unlike {@link #startAsStale}, this also covers purges before format version 4, which left no
      * marks.
      *
      * @return whether the replica keeps its log
      */
     boolean checkRejoin() {
-        if (!replica.config().compact() || replica.id().equals(PartitionId.METADATA)) {
+        if (!mayLackTombstones()) {
             return true;
         }
         replica.beginAnew("it predates this broker's removal from the partition and may hold deleted records,"
