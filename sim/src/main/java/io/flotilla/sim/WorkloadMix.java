@@ -8,9 +8,7 @@ import io.flotilla.sim.workloads.LeaderRackWorkload;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.workloads.groups.StreamsWorkload;
 import io.flotilla.sim.workloads.share.ShareWorkload;
-import java.util.EnumSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
@@ -31,10 +29,6 @@ record WorkloadMix(
         boolean flood,
         boolean racks,
         boolean slow) {
-    /** The flooded topic has two replicas, so it has no majority left if one of them loses data. */
-    private static final Set<Fault> LOSE_DATA =
-            EnumSet.of(Fault.REPLACE, Fault.BIT_FLIP, Fault.BAD_SECTOR, Fault.DISK_FAILURE);
-
     static WorkloadMix draw(long seed, boolean cachesWrites, RandomGenerator random) {
         boolean slow = isSlow(seed);
         boolean flood = random.nextInt(6) == 0 && !cachesWrites && !slow;
@@ -72,7 +66,8 @@ record WorkloadMix(
         return properties;
     }
 
+    /** The flooded topic has two replicas, so it has no majority left if one of them loses data. */
     boolean allows(Fault fault) {
-        return !flood || !LOSE_DATA.contains(fault);
+        return !flood || !fault.losesData();
     }
 }

@@ -42,6 +42,10 @@ public enum Fault {
     BAD_SECTOR(6_000),
     /** A machine is replaced by one with the same id and an empty disk, or one that it had before. */
     REPLACE(10_000),
+    /** Brokers stop in any way, and files of theirs are deleted, truncated, zeroed, garbled, unreadable or replaced by older versions. */
+    FILE_DAMAGE(600),
+    /** A broker returns with an earlier snapshot of its volume. */
+    ROLLBACK(200),
     /** A partition is to have other replicas, or no longer. */
     REASSIGN(2_000),
     /** A replica is to move to another log directory of its broker, or to stay after all. */
@@ -69,6 +73,14 @@ public enum Fault {
 
     Fault(int meanMs) {
         this.meanMs = meanMs;
+    }
+
+    /** Whether a replica may lose what it has acknowledged. */
+    public boolean losesData() {
+        return switch (this) {
+            case DISK_FAILURE, BIT_FLIP, BAD_SECTOR, REPLACE, FILE_DAMAGE, ROLLBACK -> true;
+            default -> false;
+        };
     }
 
     int meanMs() {

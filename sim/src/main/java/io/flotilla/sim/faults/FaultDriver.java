@@ -8,7 +8,6 @@ import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimProcess;
 import io.flotilla.sim.world.SimWorld;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -26,7 +25,9 @@ public final class FaultDriver {
     private final SimCluster cluster;
     private final AdminWorkload admin;
     private final BalanceWorkload balance;
+    private final FaultSteps steps;
     private final LongAbsences absences;
+    private final Outages outages;
     private final RandomGenerator random;
     /** Mean time between two of a kind, in nanoseconds. */
     private final Map<Fault, Long> means = new EnumMap<>(Fault.class);
@@ -36,6 +37,9 @@ public final class FaultDriver {
 
     /** Records are acknowledged before they are on disk: only the victim may lose what it has written. */
     private final boolean cachesWrites;
+
+    /** Each partition has a victim of its own, so no machine may lose more. */
+    private boolean spreadsDamage;
 
     private final double mostDrift;
     private boolean keepsThreeVoters;
@@ -62,8 +66,10 @@ public final class FaultDriver {
         this.admin = admin;
         this.balance = balance;
         this.random = world.newRandom();
-        this.absences = new LongAbsences(world, network, cluster, admin, random);
+        this.steps = new FaultSteps(world);
+        this.absences = new LongAbsences(world, network, cluster, admin, steps, random);
         this.victim = 1 + random.nextInt(cluster.size());
+        this.outages = new Outages(world, cluster, cluster.broker(victim), cachesWrites, steps, random);
         for (Fault fault : allowed) {
             // Half of the kinds, from as often as is useful to eight times as seldom.
             boolean drawn = random.nextInt(SWARM_ONE_IN) == 0;
@@ -74,7 +80,11 @@ public final class FaultDriver {
         }
         if (means.containsKey(Fault.ABSENCE) && random.nextInt(3) == 0) {
             // Of three brokers, one can leave a partition only while no other loses its data.
-            means.keySet().removeAll(EnumSet.of(Fault.REPLACE, Fault.BIT_FLIP, Fault.BAD_SECTOR, Fault.DISK_FAILURE));
+            means.keySet().removeIf(Fault::losesData);
+        }
+        spreadsDamage = means.containsKey(Fault.FILE_DAMAGE) && !cachesWrites && random.nextInt(4) == 0;
+        if (spreadsDamage) {
+            means.keySet().removeIf(fault -> fault.losesData() && fault != Fault.FILE_DAMAGE);
         }
     }
 
@@ -126,6 +136,8 @@ public final class FaultDriver {
             case BAD_SECTOR ->
                 cluster.broker(victim).disk().spoil(cluster.broker(victim).isRunning());
             case REPLACE -> replace(cluster.broker(victim));
+            case FILE_DAMAGE -> outages.damageFiles(spreadsDamage);
+            case ROLLBACK -> outages.rollBack();
             case REASSIGN -> admin.reassign(fewestVoters());
             case MOVE_DIRECTORY -> moveDirectory();
             case TRANSFER -> admin.transferLeader();
@@ -154,12 +166,12 @@ public final class FaultDriver {
 
     private boolean mayAbstain(SimBroker broker) {
         return victimForgets()
-                ? broker.id() == victim
+                ? spreadsDamage || broker.id() == victim
                 : means.containsKey(Fault.DISK_FAILURE) && cluster.hasTwoDirectories();
     }
 
     private boolean victimForgets() {
-        return means.containsKey(Fault.REPLACE) || damagesFiles();
+        return means.containsKey(Fault.REPLACE) || means.containsKey(Fault.ROLLBACK) || damagesFiles();
     }
 
     private void decommission() {
@@ -172,7 +184,9 @@ public final class FaultDriver {
     }
 
     private boolean damagesFiles() {
-        return means.containsKey(Fault.BIT_FLIP) || means.containsKey(Fault.BAD_SECTOR);
+        return means.containsKey(Fault.BIT_FLIP)
+                || means.containsKey(Fault.BAD_SECTOR)
+                || means.containsKey(Fault.FILE_DAMAGE);
     }
 
     /**
@@ -329,9 +343,10 @@ public final class FaultDriver {
         };
     }
 
-    /** Leaves every group enough voters for an {@link UnhealedFault}. Call before {@link #start}. */
+    /** Leaves every group enough intact voters for an {@link UnhealedFault}. Call before {@link #start}. */
     public void keepThreeVoters() {
         keepsThreeVoters = true;
+        spreadsDamage = false;
     }
 
     /** A broker that the others can do without: the one that may have undetected corruption or lose cached writes, or else any. */
@@ -390,7 +405,7 @@ public final class FaultDriver {
     /** Ends all faults, at times with the loss of all power, and gets everything going again as an operator would. */
     public void heal() {
         over = true;
-        absences.stop();
+        steps.stop();
         losePowerEverywhere();
         admin.keepEverything();
         network.unblockAll();

@@ -13,7 +13,6 @@ import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +36,7 @@ final class LongAbsences {
     private final SimNetwork network;
     private final SimCluster cluster;
     private final AdminWorkload admin;
+    private final FaultSteps steps;
     private final RandomGenerator random;
     private boolean underWay;
 
@@ -44,13 +44,19 @@ final class LongAbsences {
     private boolean hasMoved;
 
     private boolean moving;
-    private boolean over;
 
-    LongAbsences(SimWorld world, SimNetwork network, SimCluster cluster, AdminWorkload admin, RandomGenerator random) {
+    LongAbsences(
+            SimWorld world,
+            SimNetwork network,
+            SimCluster cluster,
+            AdminWorkload admin,
+            FaultSteps steps,
+            RandomGenerator random) {
         this.world = world;
         this.network = network;
         this.cluster = cluster;
         this.admin = admin;
+        this.steps = steps;
         this.random = random;
     }
 
@@ -69,20 +75,18 @@ final class LongAbsences {
             return;
         }
         moves.forEach(move -> request(move, move.others()));
-        await(() -> moves.stream().allMatch(move -> replica(broker, move) == null), () -> {
+        steps.await(() -> moves.stream().allMatch(move -> replica(broker, move) == null), MAX_WAIT_MS, () -> {
             addBack(broker, moves);
-            await(() -> moves.stream().anyMatch(move -> hasCopied(broker, move)), () -> leave(broker, moves, true));
+            steps.await(
+                    () -> moves.stream().anyMatch(move -> hasCopied(broker, move)),
+                    MAX_WAIT_MS,
+                    () -> leave(broker, moves, true));
         });
     }
 
     /** Whether the absent broker is still to be added back. */
     boolean isMoving() {
         return moving;
-    }
-
-    /** Takes no further step; healing brings the broker back. */
-    void stop() {
-        over = true;
     }
 
     /** Below this format version a broker forgets its purges when it restarts, and then lets a stale log rejoin. */
@@ -124,9 +128,9 @@ final class LongAbsences {
         }
         boolean cancels = isCopying && random.nextBoolean();
         moves.forEach(move -> request(move, cancels ? null : move.others()));
-        after(random.nextLong(MIN_ABSENCE_MS, MAX_ABSENCE_MS), () -> {
+        steps.after(random.nextLong(MIN_ABSENCE_MS, MAX_ABSENCE_MS), () -> {
             addBack(broker, moves);
-            after(MOVE_HEAD_START_MS, () -> comeBack(broker, keepsRunning));
+            steps.after(MOVE_HEAD_START_MS, () -> comeBack(broker, keepsRunning));
         });
     }
 
@@ -145,7 +149,7 @@ final class LongAbsences {
 
     private void comeBack(SimBroker broker, boolean wasCutOff) {
         moving = false;
-        after(MAX_WAIT_MS, () -> underWay = false);
+        steps.after(MAX_WAIT_MS, () -> underWay = false);
         if (wasCutOff) {
             world.note("everybody can reach everybody");
             network.unblockAll();
@@ -161,26 +165,5 @@ final class LongAbsences {
     private static boolean hasCopied(SimBroker broker, Move move) {
         Replica replica = replica(broker, move);
         return replica != null && replica.log().durableIndex() >= replica.log().firstIndex();
-    }
-
-    /** Continues as soon as a condition holds, and after a while in any case. */
-    private void await(BooleanSupplier condition, Runnable then) {
-        poll(condition, world.now() + MAX_WAIT_MS * SimWorld.MILLIS, then);
-    }
-
-    private void poll(BooleanSupplier condition, long deadline, Runnable then) {
-        if (condition.getAsBoolean() || world.now() >= deadline) {
-            then.run();
-        } else {
-            after(1, () -> poll(condition, deadline, then));
-        }
-    }
-
-    private void after(long ms, Runnable step) {
-        world.after(ms * SimWorld.MILLIS, () -> {
-            if (!over) {
-                step.run();
-            }
-        });
     }
 }

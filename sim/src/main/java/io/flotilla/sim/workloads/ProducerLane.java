@@ -197,7 +197,9 @@ final class ProducerLane {
     }
 
     private ByteBuf encode(Batch batch) {
-        byte[] value = new byte[20 + producer.random().nextInt(300)];
+        int records = batch.keys.size();
+        byte[] value =
+                RecordValues.draw(records, producer.oracle().highWatermark(partition) + records, producer.random());
         try (RecordBatchBuilder builder = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
             builder.producer(producerId, epoch, batch.sequence).compression(producer.anyCompression());
             for (int i = 0; i < batch.keys.size(); i++) {

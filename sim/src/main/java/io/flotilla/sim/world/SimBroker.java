@@ -9,6 +9,7 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.log.dir.LogDirectory;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** A machine with a disk, and the broker that runs on it, most of the time. */
 public final class SimBroker {
@@ -125,7 +126,7 @@ public final class SimBroker {
 
     /** Its disk has not failed since the process started. */
     public boolean hasGoodDisk() {
-        return disk.failures() == failuresBefore;
+        return disk.failures() == failuresBefore && !disk.needsOperator();
     }
 
     /** Could not read something since the process started: what it was opening then stays closed until a restart. */
@@ -247,12 +248,21 @@ public final class SimBroker {
 
     /** Begins to stop in good order. */
     public void stop() {
+        stop(Broker::stop);
+    }
+
+    /** Begins a clean stop that hands no leadership over. */
+    public void stopAtOnce() {
+        stop(BrokerTestHooks::stopAtOnce);
+    }
+
+    private void stop(Consumer<Broker> how) {
         if (broker == null || stopping) {
             return;
         }
         stopping = true;
         world.note(name() + " is told to stop");
-        broker.stop();
+        how.accept(broker);
     }
 
     private boolean hasUnreadableMetadata() {

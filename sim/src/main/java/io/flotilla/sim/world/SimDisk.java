@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** The disk of one machine: outlives its processes, and fails as it is told to. */
@@ -32,6 +33,9 @@ public final class SimDisk {
 
     private long untilCrash = -1;
     private Runnable crash;
+
+    /** Null unless {@link #callOperator} is pending. */
+    private Consumer<MemoryFileSystem> operator;
     /** The log directory in which the next operation of a kind fails, or null. */
     private Path failing;
 
@@ -278,10 +282,12 @@ public final class SimDisk {
 
     void losePower() {
         files.powerLoss(random, writesInOrder);
+        admitOperator();
     }
 
     void killProcess() {
         files.killProcess();
+        admitOperator();
     }
 
     /** The machine starts over with an empty disk, and gets none of its earlier ones back. */
@@ -332,6 +338,37 @@ public final class SimDisk {
         files = snapshot.copy();
         files.setFaults(this::before);
         heal();
+    }
+
+    /** Returns a copy of the files as they are, synced or not. */
+    public MemoryFileSystem copy() {
+        return files.copy();
+    }
+
+    /** Takes over a {@link #copy} in which a file is damaged, while the broker is down. */
+    public void restoreDamaged(MemoryFileSystem copy, boolean hasBadSector) {
+        restore(copy);
+        damages++;
+        badSectors += hasBadSector ? 1 : 0;
+    }
+
+    /** The next process may refuse a log directory because of its damage. Once that process has ended, an operator repairs the files. */
+    public void callOperator(Consumer<MemoryFileSystem> repair) {
+        operator = repair;
+    }
+
+    boolean needsOperator() {
+        return operator != null;
+    }
+
+    private void admitOperator() {
+        if (operator != null) {
+            makeRoom();
+            files.setFaults(MemoryFileSystem.Faults.none());
+            operator.accept(files);
+            files.setFaults(this::before);
+            operator = null;
+        }
     }
 
     private void before(Operation operation, Path path) throws IOException {
