@@ -26,8 +26,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Hands over what this broker is unfit to lead. Only a better replica takes over, so nothing moves among equally unfit brokers. Unlike
@@ -35,7 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class LeaderRelief {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderRelief.class);
 
     private static final int MAX_PARTITIONS_PER_ROUND = 500;
 
@@ -168,10 +165,9 @@ public final class LeaderRelief {
         if (problem.reason() == Reason.DISK_HANGING && !isDispensable(replica, writable)) {
             return;
         }
-        if (replica.group().handOver(better::contains, problem.detail())
-                || (problem.reason().blocksWrites()
-                        && replica.group().handOver(writable::contains, problem.detail()))) {
-            LOG.info("{}: {}; another broker is to lead", replica.name(), problem.detail());
+        if (!replica.group().handOver(better::contains, problem.detail())
+                && problem.reason().blocksWrites()) {
+            replica.group().handOver(writable::contains, problem.detail());
         }
     }
 
