@@ -73,6 +73,17 @@ class SteeringTest {
     }
 
     @Test
+    void aClientFindsATopicThatABrokerWithAHangingDiskCannotLearnOf() {
+        cluster.start(3);
+        cluster.broker(1).process().hangDisk();
+        cluster.createTopic("first", 2, 3);
+        cluster.run(15_000);
+        cluster.createTopic("orders", 2, 3);
+        assertThat(cluster.image(1).topic("orders")).isNull();
+        awaitNewLeader("orders");
+    }
+
+    @Test
     void aStoppingBrokerNeverNamesOnlyItself() {
         start();
         cluster.broker(1).process().setDiskDelay(50 * SimWorld.MILLIS);

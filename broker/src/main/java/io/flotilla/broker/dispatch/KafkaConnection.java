@@ -39,8 +39,8 @@ final class KafkaConnection implements ConnectionHandler {
     /** A delayed response keeps its connection in memory, also after the client has left. */
     private static final int DELAYED_OVERHEAD_BYTES = 4 << 10;
 
-    private static final Reply STEERED_AWAY =
-            new Reply.Close("this broker starts, stops or reaches too few brokers; the client should ask another");
+    private static final Reply STEERED_AWAY = new Reply.Close(
+            "this broker starts, stops, has a hanging disk or reaches too few brokers; the client should ask another");
 
     private final Dispatcher dispatcher;
     private final RequestLimits limits;

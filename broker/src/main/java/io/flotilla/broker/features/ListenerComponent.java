@@ -50,7 +50,7 @@ public final class ListenerComponent implements Component {
                 parts.incarnation(),
                 parts.config().voters().keySet(),
                 parts.view(),
-                parts.fitness()::isInMinority);
+                parts.fitness());
         this.handshakeFailures =
                 parts.metrics().counter("flotilla_tls_handshake_failures", "TLS handshakes that failed on a listener");
         parts.metrics()

@@ -1,11 +1,12 @@
 package io.flotilla.broker.dispatch.steering;
 
+import io.flotilla.broker.fitness.Fitness;
+import io.flotilla.broker.fitness.Reason;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /** Decides whether other brokers may know more about the cluster than this one. All connections share it. Thread-safe. */
 public final class Steering {
@@ -15,7 +16,7 @@ public final class Steering {
         CONNECTED,
         /** Its metadata is current, but it reaches at most half of the brokers. The others may lead partitions. */
         OUTNUMBERED,
-        /** It starts or is in a minority, so its metadata may be stale too. */
+        /** It starts, is in a minority or has a hanging disk, so its metadata may be stale too. */
         DETACHED,
         STOPPING
     }
@@ -24,16 +25,16 @@ public final class Steering {
     private final long incarnation;
     private final boolean hasOtherVoters;
     private final ClusterView view;
-    private final BooleanSupplier isInMinority;
+    private final Fitness fitness;
     private volatile boolean stopping;
 
     /** Takes the configured metadata voters, which show that other brokers exist before the metadata does. */
-    public Steering(int nodeId, long incarnation, Set<Integer> voters, ClusterView view, BooleanSupplier isInMinority) {
+    public Steering(int nodeId, long incarnation, Set<Integer> voters, ClusterView view, Fitness fitness) {
         this.nodeId = nodeId;
         this.incarnation = incarnation;
         this.hasOtherVoters = voters.stream().anyMatch(voter -> voter != nodeId);
         this.view = view;
-        this.isInMinority = isInMinority;
+        this.fitness = fitness;
     }
 
     /** Returns the steering for a new connection to the listener of this name. */
@@ -56,10 +57,14 @@ public final class Steering {
         if (stopping) {
             return Standing.STOPPING;
         }
-        if (isStarting || isInMinority.getAsBoolean()) {
+        if (isStarting || fitness.isInMinority() || hasHangingDisk()) {
             return Standing.DETACHED;
         }
         return 2 * view.aliveBrokers(image).size() <= brokers ? Standing.OUTNUMBERED : Standing.CONNECTED;
+    }
+
+    private boolean hasHangingDisk() {
+        return fitness.verdict().filter(problem -> !problem.recovering()).has(Reason.DISK_HANGING);
     }
 
     /** False until a starting broker has read another broker's registration. */
