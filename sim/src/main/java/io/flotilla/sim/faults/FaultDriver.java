@@ -27,7 +27,7 @@ public final class FaultDriver {
     private final BalanceWorkload balance;
     private final FaultSteps steps;
     private final LongAbsences absences;
-    private final Outages outages;
+    private final VolumeOutages outages;
     private final RandomGenerator random;
     /** Mean time between two of a kind, in nanoseconds. */
     private final Map<Fault, Long> means = new EnumMap<>(Fault.class);
@@ -69,7 +69,7 @@ public final class FaultDriver {
         this.steps = new FaultSteps(world);
         this.absences = new LongAbsences(world, network, cluster, admin, steps, random);
         this.victim = 1 + random.nextInt(cluster.size());
-        this.outages = new Outages(world, cluster, cluster.broker(victim), cachesWrites, steps, random);
+        this.outages = new VolumeOutages(world, cluster, cluster.broker(victim), cachesWrites, steps, random);
         for (Fault fault : allowed) {
             // Half of the kinds, from as often as is useful to eight times as seldom.
             boolean drawn = random.nextInt(SWARM_ONE_IN) == 0;
@@ -397,9 +397,9 @@ public final class FaultDriver {
         startLater(broker);
     }
 
-    /** Whether healing would cut no repeated move short: a stale log shows only after the last step. */
+    /** Whether healing would cut no outage or repeated move short: a stale log shows only after the last step. */
     public boolean mayHeal() {
-        return !absences.isMoving();
+        return !absences.isMoving() && !outages.isBeforeDamage();
     }
 
     /** Ends all faults, at times with the loss of all power, and gets everything going again as an operator would. */

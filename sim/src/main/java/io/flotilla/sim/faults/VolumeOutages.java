@@ -2,15 +2,17 @@ package io.flotilla.sim.faults;
 
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.counter.DirectoryStamp;
+import io.flotilla.log.counter.DirectoryCounter;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimWorld;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * promise into lost records: a minority is down while the others acknowledge, and then returns first, with the victim.
  */
 @NullMarked
-final class Outages {
+final class VolumeOutages {
 
     private static final long MAX_STOP_MS = 500;
     private static final long MAX_WAIT_MS = 4_000;
@@ -44,9 +46,10 @@ final class Outages {
     private final FaultSteps steps;
     private final RandomGenerator random;
     private boolean underWay;
+    private boolean beforeDamage;
 
     /** With {@code cachesWrites}, only the victim loses power. */
-    Outages(
+    VolumeOutages(
             SimWorld world,
             SimCluster cluster,
             SimBroker victim,
@@ -66,7 +69,6 @@ final class Outages {
         if (underWay || !victim.isReady() || !victim.hasGoodDisk()) {
             return;
         }
-        underWay = true;
         List<Runnable> damages = new ArrayList<>();
         for (SimBroker broker : cluster.running()) {
             Member member = new Member(broker);
@@ -96,36 +98,46 @@ final class Outages {
 
     /** Takes a snapshot of the victim's volume, and restores it once every peer has stored a later count. */
     void rollBack() {
-        if (underWay || !victim.isReady()) {
-            return;
-        }
-        List<DirectoryStamp> stamps = victim.broker().replicas().directories().opened().stream()
-                .map(directory -> directory.counter().published())
-                .toList();
-        if (!victim.hasGoodDisk() || stamps.stream().anyMatch(Objects::isNull)) {
+        if (underWay || !victim.isReady() || !victim.hasGoodDisk()) {
             return;
         }
         Member member = new Member(victim);
-        BooleanSupplier isDue = () -> !underWay
-                && others().stream().allMatch(peer -> stamps.stream().allMatch(stamp -> knowsLater(peer, stamp)));
+        List<DirectoryCounter> counters = victim.broker().replicas().directories().opened().stream()
+                .map(directory -> counterIn(member.snapshot(), directory))
+                .toList();
+        List<SimBroker> unaware = new ArrayList<>(others());
+        BooleanSupplier isDue = () -> {
+            unaware.removeIf(peer -> counters.stream().allMatch(counter -> knowsLater(peer, counter)));
+            return unaware.isEmpty() && !underWay;
+        };
         steps.await(isDue, MAX_WAIT_MS, () -> {
             if (isDue.getAsBoolean() && victim.disk().files().equals(member.disk())) {
-                underWay = true;
                 play(() -> restore(member));
             }
         });
     }
 
-    /** The snapshot may hold one count more than was published. */
-    private boolean knowsLater(SimBroker peer, DirectoryStamp stamp) {
+    private static DirectoryCounter counterIn(MemoryFileSystem snapshot, LogDirectory directory) {
+        try {
+            return new DirectoryCounter(snapshot, directory.path(), directory.identity()::directoryId);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean knowsLater(SimBroker peer, DirectoryCounter counter) {
         return peer.isReady()
                 && peer.broker()
                         .replicas()
                         .directories()
                         .working()
                         .flatMap(directory -> directory.counter().storedStampsOf(victim.id()).stream())
-                        .anyMatch(stored ->
-                                stored.directory().equals(stamp.directory()) && stored.count() > stamp.count() + 1);
+                        .anyMatch(counter::lacks);
+    }
+
+    /** Whether healing now would end an outage before its damage. */
+    boolean isBeforeDamage() {
+        return beforeDamage;
     }
 
     private void restore(Member member) {
@@ -136,6 +148,8 @@ final class Outages {
     }
 
     private void play(Runnable damage) {
+        underWay = true;
+        beforeDamage = true;
         List<SimBroker> others = new ArrayList<>(random.nextInt(4) > 0 ? others() : List.of());
         List<SimBroker> lagging = new ArrayList<>();
         while (others.size() > cluster.size() / 2) {
@@ -149,6 +163,7 @@ final class Outages {
                 others.forEach(SimBroker::kill);
                 victim.kill();
                 damage.run();
+                beforeDamage = false;
                 victim.start();
                 lagging.forEach(SimBroker::start);
                 steps.after(random.nextLong(300, 1_200), () -> cluster.all().forEach(SimBroker::start));
