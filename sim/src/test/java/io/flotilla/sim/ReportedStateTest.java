@@ -347,9 +347,7 @@ class ReportedStateTest {
         cluster.broker(leader % 3 + 1).kill();
         cluster.run(2_000);
         MetadataResponse answer = metadata(4);
-        assertThat(answer.brokers())
-                .map(MetadataResponse.Broker::nodeId)
-                .hasSize(2)
-                .contains(answer.controllerId());
+        assertThat(answer.brokers()).map(MetadataResponse.Broker::nodeId).containsExactly(1, 2, 3, 4);
+        assertThat(cluster.broker(answer.controllerId()).isRunning()).isTrue();
     }
 }
