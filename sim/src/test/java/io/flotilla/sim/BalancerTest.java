@@ -97,6 +97,24 @@ class BalancerTest {
     }
 
     @Test
+    void aRackGetsItsVoteBackAfterAnOutage() {
+        cluster = new CalmCluster(Map.of("replica.rebuild.delay.ms", "2000", "broker.rack", "zone"));
+        contact = 2;
+        cluster.start(4);
+        cluster.broker(3).kill();
+        cluster.runUntil(() -> image().metadataVoters().equals(List.of(1, 2, 4)));
+
+        cluster.broker(3).start();
+        cluster.runUntil(() -> image().metadataVoters().equals(List.of(1, 2, 3)));
+        cluster.run(2_000);
+        cluster.broker(1).kill();
+        cluster.broker(4).kill();
+
+        cluster.run(5_000);
+        cluster.createTopic("later", 2);
+    }
+
+    @Test
     void aBrokerInMaintenanceKeepsItsReplicasAndLeadsNothing() {
         cluster = new CalmCluster(Map.of("replica.rebuild.delay.ms", "1000"));
         cluster.start(4);

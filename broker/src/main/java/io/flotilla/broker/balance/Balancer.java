@@ -15,6 +15,7 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Route;
 import io.flotilla.wire.message.BrokerState;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -141,6 +142,7 @@ public final class Balancer {
             usage = observer.idleUsage(CHECKS_PER_SURVEY * settings.checkMs());
         }
         return observer.compute(usage, gone, situation -> plan(situation, balanceReplicas, imbalancePercent))
+                .thenCombine(balanceReplicas ? spreadVoters() : DONE, (round, nothing) -> round)
                 .thenComposeAsync(round -> carryOut(round, requested), loop)
                 .thenComposeAsync(nothing -> urgent || !gone.isEmpty() ? retire(log, gone) : DONE, loop);
     }
@@ -181,6 +183,15 @@ public final class Balancer {
                 LOG.info("The balancer has nothing left to move");
             }
         });
+    }
+
+    private CompletableFuture<Void> spreadVoters() {
+        MetadataImage image = observer.image();
+        List<Integer> voters = image.metadataVoters();
+        List<Integer> spread = observer.spreadVoters(image);
+        return voters.containsAll(spread)
+                ? DONE
+                : run(changes -> changes.replaceVoters(voters, spread), step -> step.ifPresent(LOG::info));
     }
 
     private CompletableFuture<Void> retire(Replica log, Set<Integer> gone) {

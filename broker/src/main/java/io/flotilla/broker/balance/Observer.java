@@ -2,8 +2,12 @@ package io.flotilla.broker.balance;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.fitness.Fitness;
+import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.wire.message.BrokerState;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -65,6 +69,17 @@ public final class Observer {
     /** Whether the brokers have been the same for two checks, so that several that start together get one plan. */
     boolean isSteady() {
         return absences.isSteady(2 * settings().checkMs(), clock.nanoTime());
+    }
+
+    /** Returns the metadata voters after spreading them over the racks. Only active, fit brokers gain a vote. */
+    List<Integer> spreadVoters(MetadataImage image) {
+        List<Integer> candidates = image.brokers().keySet().stream()
+                .filter(id -> view.isAlive(id) && image.balance().stateOf(id) == BrokerState.ACTIVE)
+                .filter(id -> !fitness.unfitBrokers().contains(id))
+                .toList();
+        return VoterSpread.of(image.metadataVoters(), candidates, id -> Optional.ofNullable(image.brokers().get(id))
+                .map(BrokerInfo::rack)
+                .orElse(""));
     }
 
     CompletableFuture<Usage> usage(long maxAgeMs) {

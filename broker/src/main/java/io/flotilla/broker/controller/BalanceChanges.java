@@ -141,6 +141,20 @@ public final class BalanceChanges {
         return Outcome.read(Optional.empty());
     }
 
+    /**
+     * Spreads the metadata voters as planned, unless they have changed since, or one of the planned voters is down or not active.
+     *
+     * @return what was done, for the log
+     */
+    public Outcome<Optional<String>> replaceVoters(List<Integer> before, List<Integer> after) {
+        boolean valid = state.metadataVoters.equals(before)
+                && state.brokers.keySet().containsAll(before)
+                && after.stream().allMatch(voter -> isActive(voter) && liveness.isAlive(voter));
+        return valid
+                ? done(MetadataVoters.record(after), "One rack has most of the metadata voters %s; the voters become %s".formatted(before, after))
+                : Outcome.read(Optional.empty());
+    }
+
     private static Outcome<Optional<String>> done(MachineRecord record, String description) {
         return new Outcome<>(List.of(record), Optional.of(description));
     }

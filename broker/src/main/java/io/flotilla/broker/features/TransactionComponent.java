@@ -47,10 +47,13 @@ import org.jspecify.annotations.NullMarked;
 /** Producer ids and transactions: the coordinators on {@code __transaction_state}, and the part of partition leaders. */
 @NullMarked
 public final class TransactionComponent implements Component {
+    private static final long ID_REFILL_MS = 1_000;
+
     private final BrokerParts parts;
     private final GroupComponent groups;
     private final InternalTopics internalTopics;
     private final ProducerIds producerIds;
+    private final PeriodicTask idRefills;
     private final FeatureGate gate;
     private final StateMemory heap;
     private final TransactionCoordinators coordinators;
@@ -71,6 +74,7 @@ public final class TransactionComponent implements Component {
         this.heap = stateMemory(parts);
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.producerIds = new ProducerIds(loop, nodeId, parts.controller());
+        this.idRefills = PeriodicTask.every(loop, ID_REFILL_MS, producerIds::refill);
         // A broker of format version 1 cannot read what transactions write.
         this.gate = parts.gate(Feature.FORMAT, 2);
         FeatureGate format5 = parts.gate(Feature.FORMAT, 5);
@@ -192,6 +196,11 @@ public final class TransactionComponent implements Component {
     }
 
     @Override
+    public void metadataLoaded() {
+        idRefills.start(0);
+    }
+
+    @Override
     public void metadataChanged(MetadataImage image) {
         idExpiration.update(parts.layers(image).value(TransactionProperties.ID_EXPIRATION_MS), coordinators);
     }
@@ -199,6 +208,7 @@ public final class TransactionComponent implements Component {
     @Override
     public CompletableFuture<Void> stop() {
         hangingCheck.stop();
+        idRefills.stop();
         return CompletableFuture.completedFuture(null);
     }
 }

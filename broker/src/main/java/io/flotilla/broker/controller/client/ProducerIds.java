@@ -12,10 +12,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This broker's supply of producer ids: a block of them, asked of the metadata leader when it runs low. Thread-safe; state
+ * This broker's supply of producer ids: blocks of them, fetched from the metadata leader ahead of need. Thread-safe; state
  * belongs to one loop.
  */
 public final class ProducerIds {
+    /** At least this many producers can start here while the metadata has no leader. */
+    private static final int RESERVE = 500;
+
     private final EventLoop loop;
     private final int brokerId;
     private final ControllerChannel controller;
@@ -25,13 +28,16 @@ public final class ProducerIds {
     private long end;
     private boolean asking;
 
+    /** The block that follows the current one; null if none has been fetched. */
+    private ProducerIdBlockResponse spare;
+
     public ProducerIds(EventLoop loop, int brokerId, ControllerChannel controller) {
         this.loop = loop;
         this.brokerId = brokerId;
         this.controller = controller;
     }
 
-    /** An id that no producer had before; empty when the metadata leader cannot be asked now. Never fails. */
+    /** An id that no producer had before; empty when none is left and the metadata leader cannot be asked now. Never fails. */
     public CompletableFuture<OptionalLong> next() {
         CompletableFuture<OptionalLong> id = new CompletableFuture<>();
         loop.execute(() -> {
@@ -41,16 +47,26 @@ public final class ProducerIds {
         return id;
     }
 
-    private void serve() {
-        while (!waiting.isEmpty() && next < end) {
-            waiting.remove().complete(OptionalLong.of(next++));
-        }
-        if (!waiting.isEmpty() && !asking) {
+    /** Fetches the next block if ids are running low. Call it regularly, on the loop, since a fetch can fail. */
+    public void refill() {
+        if (end - next < RESERVE && spare == null && !asking) {
             asking = true;
             controller
                     .<ProducerIdBlockResponse>ask(ApiKey.PRODUCER_ID_BLOCK, new ProducerIdBlockRequest(brokerId))
                     .whenComplete((block, failure) -> loop.execute(() -> arrived(block, failure)));
         }
+    }
+
+    private void serve() {
+        while (!waiting.isEmpty() && (next < end || spare != null)) {
+            if (next == end) {
+                next = spare.firstId();
+                end = next + spare.count();
+                spare = null;
+            }
+            waiting.remove().complete(OptionalLong.of(next++));
+        }
+        refill();
     }
 
     private void arrived(ProducerIdBlockResponse block, Throwable failure) {
@@ -61,8 +77,7 @@ public final class ProducerIds {
             refused.forEach(one -> one.complete(OptionalLong.empty()));
             return;
         }
-        next = block.firstId();
-        end = block.firstId() + block.count();
+        spare = block;
         serve();
     }
 }

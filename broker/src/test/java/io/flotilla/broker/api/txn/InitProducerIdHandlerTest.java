@@ -73,6 +73,17 @@ class InitProducerIdHandlerTest {
     }
 
     @Test
+    void theNextBlockArrivesBeforeItIsNeeded() {
+        for (int i = 0; i < 1_000; i++) {
+            ask(5, idempotent());
+        }
+        cluster.log.holdCommits = true;
+        var next = handler.handle(cluster.context(5), idempotent());
+        cluster.loop.run();
+        assertThat(next).isCompletedWithValueMatching(response -> response.errorCode() == 0);
+    }
+
+    @Test
     void halfAnIdentityIsRefused() {
         InitProducerIdRequest half = InitProducerIdRequest.builder()
                 .transactionalId(null)
