@@ -4,6 +4,7 @@ api 32097 DescribeBrokerStatus versions 0 flexible 0+
 request
 response
   errorCode      int16
+  defaultReplicationFactor int32   # default.replication.factor
   problems       []Problem   # why it is unfit to lead; empty if it is fit
     reason       string      # such as disk_full; later releases add more
     detail       string      # a clause without a full stop

@@ -62,3 +62,7 @@ response
     storeProblem     string?  = null tag 5   # why the broker cannot use the object store, if the partition is tiered
     electionCause    string?  = null tag 10  # why it was elected, or has no leader; null if it follows one
   omitted            int32 tag 0     # how many replicas a brief answer leaves out
+  clusterId          string? = null tag 40   # null until it has joined one
+  foreignCallers     []ForeignCaller tag 41  # brokers of other clusters that keep calling it
+    brokerId         int32
+    clusterId        string

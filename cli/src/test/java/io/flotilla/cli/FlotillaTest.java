@@ -34,7 +34,7 @@ class FlotillaTest extends CommandFixture {
             consume t --max-messages 0               | --max-messages must be 1 or more
             consume t --format %q                    | unknown '%q' in the format
             consume t --format a%                    | '%' at the end of the format
-            cluster                                  | Say what to do: start, stop, status, pids, health, test, rebalance, restore or config.
+            cluster                                  | Say what to do: start, stop, status, pids, health, test, rebalance, replicate, restore or config.
             cluster test --minutes 0                 | --minutes must be above 0
             cluster test --minutes ten               | 'ten' is not a number; write it in digits, such as 3 or 0.5
             cluster test --minutes 1d                | '1d' is not a number

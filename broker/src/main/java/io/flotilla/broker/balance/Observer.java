@@ -77,7 +77,8 @@ public final class Observer {
                 .filter(id -> view.isAlive(id) && image.balance().stateOf(id) == BrokerState.ACTIVE)
                 .filter(id -> !fitness.unfitBrokers().contains(id))
                 .toList();
-        return VoterSpread.of(image.metadataVoters(), candidates, id -> Optional.ofNullable(image.brokers().get(id))
+        return VoterSpread.of(image.metadataVoters(), candidates, id -> Optional.ofNullable(
+                        image.brokers().get(id))
                 .map(BrokerInfo::rack)
                 .orElse(""));
     }

@@ -25,7 +25,10 @@ final class VoterSpread {
         Comparator<Integer> byCrowding = Comparator.comparing(votesInRack).thenComparing(Comparator.naturalOrder());
         while (voters.size() >= BalanceChanges.MIN_VOTERS) {
             Integer from = Collections.max(voters, byCrowding);
-            Integer to = candidates.stream().filter(broker -> !voters.contains(broker)).min(byCrowding).orElse(from);
+            Integer to = candidates.stream()
+                    .filter(broker -> !voters.contains(broker))
+                    .min(byCrowding)
+                    .orElse(from);
             int crowd = votesInRack.apply(from);
             if (crowd <= voters.size() / 2 || votesInRack.apply(to) + 1 >= crowd) {
                 break;

@@ -151,7 +151,9 @@ public final class BalanceChanges {
                 && state.brokers.keySet().containsAll(before)
                 && after.stream().allMatch(voter -> isActive(voter) && liveness.isAlive(voter));
         return valid
-                ? done(MetadataVoters.record(after), "One rack has most of the metadata voters %s; the voters become %s".formatted(before, after))
+                ? done(
+                        MetadataVoters.record(after),
+                        "One rack has most of the metadata voters %s; the voters become %s".formatted(before, after))
                 : Outcome.read(Optional.empty());
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataState;
 import java.util.HashSet;
@@ -31,6 +32,9 @@ final class TopicDefaults {
                 .map(own -> own.strictReplication()
                         ? own.replicationFactor()
                         : Math.min(own.replicationFactor(), expectedBrokers()))
+                .or(() -> new ConfigLayers(
+                                state.brokerConfigs(config.nodeId()), state.clusterConfigs, config.explicit())
+                        .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR))
                 .orElse(config.get(BrokerProperties.DEFAULT_REPLICATION_FACTOR));
     }
 

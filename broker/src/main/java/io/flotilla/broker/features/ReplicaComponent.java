@@ -6,6 +6,7 @@ import io.flotilla.broker.api.internal.RangeChecksumHandler;
 import io.flotilla.broker.api.internal.ReadCommittedHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.core.BrokerParts;
@@ -45,6 +46,9 @@ public final class ReplicaComponent implements Component {
                 new DescribeBrokerStatusHandler(
                         parts.config().nodeId(),
                         parts.metadata(),
+                        () -> parts.layers(parts.metadata().image())
+                                .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR)
+                                .orElse(parts.config().get(BrokerProperties.DEFAULT_REPLICATION_FACTOR)),
                         parts.shards(),
                         parts.peers(),
                         parts.fitness(),
@@ -54,7 +58,8 @@ public final class ReplicaComponent implements Component {
                         parts.metadata(),
                         replicas,
                         parts.shards(),
-                        parts.environment().clock()),
+                        parts.environment().clock(),
+                        parts.peerLinks()::clusterIds),
                 new ForceReplicaHandler(
                         replicas, parts.metadata()::image, parts.environment().clock(), parts.peerLinks()::callers));
     }

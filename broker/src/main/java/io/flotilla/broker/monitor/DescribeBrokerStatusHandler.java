@@ -17,12 +17,14 @@ import io.flotilla.wire.message.DescribeBrokerStatusResponse.Problem;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /** DescribeBrokerStatus (32097), for the health check: what this broker knows about itself, such as its fitness and links. */
 public final class DescribeBrokerStatusHandler
         implements Handler<DescribeBrokerStatusRequest, DescribeBrokerStatusResponse> {
     private final int nodeId;
     private final MetadataCache metadata;
+    private final IntSupplier defaultReplicationFactor;
     private final Shards shards;
     private final Peers peers;
     private final Fitness fitness;
@@ -31,12 +33,14 @@ public final class DescribeBrokerStatusHandler
     public DescribeBrokerStatusHandler(
             int nodeId,
             MetadataCache metadata,
+            IntSupplier defaultReplicationFactor,
             Shards shards,
             Peers peers,
             Fitness fitness,
             BooleanSupplier cleanupPaused) {
         this.nodeId = nodeId;
         this.metadata = metadata;
+        this.defaultReplicationFactor = defaultReplicationFactor;
         this.shards = shards;
         this.peers = peers;
         this.fitness = fitness;
@@ -73,6 +77,7 @@ public final class DescribeBrokerStatusHandler
     public CompletableFuture<DescribeBrokerStatusResponse> handle(
             RequestContext context, DescribeBrokerStatusRequest request) {
         return CompletableFuture.completedFuture(DescribeBrokerStatusResponse.builder()
+                .defaultReplicationFactor(defaultReplicationFactor.getAsInt())
                 .problems(problems())
                 .links(links())
                 .cleanupPaused(cleanupPaused.getAsBoolean())

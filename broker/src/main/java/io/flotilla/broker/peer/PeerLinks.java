@@ -89,6 +89,11 @@ public final class PeerLinks implements Peers {
         return reception.callersCluster();
     }
 
+    /** Any thread. */
+    public ClusterIds clusterIds() {
+        return reception.clusterIds();
+    }
+
     /** The living brokers that hold a link to this one, whether this one has heard of them otherwise or not. Any thread. */
     public SortedSet<Integer> callers() {
         return reception.callers();

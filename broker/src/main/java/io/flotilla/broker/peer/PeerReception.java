@@ -34,6 +34,7 @@ final class PeerReception {
     private final PeerIdentity identity;
     private final Clock clock;
     private final Greeted greeted;
+    private final ForeignCallers foreign;
     /** The last that was accepted with each node id, also when it has left. */
     private final ConcurrentMap<Integer, Guest> guests = new ConcurrentHashMap<>();
 
@@ -50,6 +51,7 @@ final class PeerReception {
         this.identity = identity;
         this.clock = clock;
         this.greeted = greeted;
+        this.foreign = new ForeignCallers(clock);
     }
 
     /** Told of every accepted greeting. */
@@ -193,6 +195,10 @@ final class PeerReception {
         return callersCluster;
     }
 
+    ClusterIds clusterIds() {
+        return new ClusterIds(identity.clusterId().get(), foreign.clusters());
+    }
+
     /** Those who were let in, and live. */
     SortedSet<Integer> callers() {
         long now = clock.nanoTime();
@@ -231,6 +237,7 @@ final class PeerReception {
     private Rejected refusal(PeerHelloRequest hello) {
         String clusterId = identity.clusterId().get();
         if (clusterId != null && hello.clusterId() != null && !clusterId.equals(hello.clusterId())) {
+            foreign.refused(hello.nodeId(), hello.clusterId(), clusterId);
             return new Rejected(
                     ErrorCode.INCONSISTENT_CLUSTER_ID,
                     "this is cluster " + clusterId + ", the caller belongs to cluster " + hello.clusterId());

@@ -21,7 +21,8 @@ class VoterSpreadTest {
         "aab, 12, 123, 12"
     })
     void votesLeaveOnlyARackThatHasMostOfThem(String racks, String voters, String candidates, String expected) {
-        assertThat(VoterSpread.of(ids(voters), ids(candidates), id -> racks.substring(id - 1, id))).isEqualTo(ids(expected));
+        assertThat(VoterSpread.of(ids(voters), ids(candidates), id -> racks.substring(id - 1, id)))
+                .isEqualTo(ids(expected));
     }
 
     private static List<Integer> ids(String digits) {

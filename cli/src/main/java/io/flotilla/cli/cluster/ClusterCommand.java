@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
             HealthCommand.class,
             TestCommand.class,
             RebalanceCommand.class,
+            ReplicateCommand.class,
             ClusterRestoreCommand.class,
             ClusterConfigCommand.class
         },
@@ -61,7 +62,7 @@ public final class ClusterCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Say what to do: start, stop, status, pids, health, test, rebalance, restore or config.");
+                "Say what to do: start, stop, status, pids, health, test, rebalance, replicate, restore or config.");
     }
 
     @Command(

@@ -63,7 +63,8 @@ final class RebalanceCommand implements Callable<Integer> {
                 print(plan);
             }
             if (wait) {
-                await(balancing);
+                await(balancing, out());
+                out().println("The rebalance has ended.");
             }
         }
         return 0;
@@ -107,9 +108,10 @@ final class RebalanceCommand implements Callable<Integer> {
                         Amounts.count(plan.leaderMoves(), "leader"));
     }
 
-    private void await(Balancing balancing) throws InterruptedException {
+    /** Shows the progress until no move is left. */
+    static void await(Balancing balancing, PrintWriter out) throws InterruptedException {
         long start = System.nanoTime();
-        try (ProgressLine line = new ProgressLine(out(), Terminal.isPresent())) {
+        try (ProgressLine line = new ProgressLine(out, Terminal.isPresent())) {
             for (Balancing.Status status = balancing.status();
                     status.rebalancing() || status.moveCount() > 0;
                     status = balancing.status()) {
@@ -124,7 +126,6 @@ final class RebalanceCommand implements Callable<Integer> {
                 Thread.sleep(ProgressLine.POLL.toMillis());
             }
         }
-        out().println("The rebalance has ended.");
     }
 
     private PrintWriter out() {

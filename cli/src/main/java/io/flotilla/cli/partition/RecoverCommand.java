@@ -69,7 +69,13 @@ final class RecoverCommand implements Runnable {
         }
         try (KafkaClient client = cluster.connect()) {
             ReplicaReports reports = new ReplicaReports(client);
-            List<Recovery> needed = wanted(Recovery.needed(reports.askAll()));
+            ReplicaReports.Survey survey = reports.surveyAll();
+            survey.split().ifPresent(split -> RecoveryFormat.printSplit(split, out()));
+            List<Recovery> needed = wanted(Recovery.needed(survey.reports()));
+            if (needed.isEmpty() && survey.split().isPresent()) {
+                throw new CommandException(
+                        "this side of the split has its majorities; ask a broker of the other cluster with --bootstrap");
+            }
             RecoveryFormat.print(needed, out());
             if (needed.isEmpty()) {
                 return;

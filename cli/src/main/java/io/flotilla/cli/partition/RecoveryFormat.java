@@ -1,7 +1,9 @@
 package io.flotilla.cli.partition;
 
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Table;
+import io.flotilla.client.admin.ClusterSplit;
 import io.flotilla.client.explain.Recovery;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.io.PrintWriter;
@@ -22,6 +24,11 @@ final class RecoveryFormat {
         for (Recovery recovery : needed) {
             print(recovery, out);
         }
+        out.flush();
+    }
+
+    static void printSplit(ClusterSplit split, PrintWriter out) {
+        out.printf("%s.%n%s%n%n", Escapes.line(split.message()), ClusterSplit.ADVICE);
         out.flush();
     }
 

@@ -35,6 +35,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads a {@link ClusterState} by asking every broker. It needs no metadata leader, and retries nothing. For one thread. */
@@ -53,6 +54,7 @@ public final class ClusterInspector {
     private final SortedMap<Integer, DescribeClusterResponse.Broker> registered = new TreeMap<>();
     private final SortedMap<Integer, BrokerReport> answers = new TreeMap<>();
     private final SortedMap<Integer, ClientException> failures = new TreeMap<>();
+    private final SortedMap<Integer, DescribeReplicasResponse> foreign = new TreeMap<>();
     private final List<String> unread = new ArrayList<>();
 
     private ClusterInspector(KafkaClient client, boolean brief) {
@@ -95,6 +97,9 @@ public final class ClusterInspector {
                 .flatMap(this::balance);
         return new ClusterState(
                 cluster.clusterId(),
+                ClusterSplit.in(Stream.concat(
+                                answers.values().stream().map(report -> report.replicas), foreign.values().stream())
+                        .toList()),
                 brokers,
                 links,
                 metadata,
@@ -121,7 +126,14 @@ public final class ClusterInspector {
         cluster.brokers().forEach(broker -> registered.put(broker.brokerId(), broker));
         BrokerSurvey<BrokerReport> survey =
                 BrokerSurvey.of(client, unasked, probe -> new BrokerReport(client, probe, brief));
-        answers.putAll(survey.answers());
+        unasked.forEach(broker -> foreign.remove(broker.brokerId()));
+        survey.answers().forEach((id, report) -> {
+            if (ClusterSplit.isForeign(report.replicas, cluster.clusterId())) {
+                foreign.put(id, report.replicas);
+            } else {
+                answers.put(id, report);
+            }
+        });
         answers.keySet().retainAll(registered.keySet());
         failures.putAll(survey.failures());
         for (ClientException failure : failures.values()) {
@@ -177,6 +189,18 @@ public final class ClusterInspector {
                     report.replicas.replicas(),
                     report.storeProblem);
         }
+        return new Broker(
+                id,
+                address(broker),
+                foreign.containsKey(id) ? Presence.FOREIGN : presenceWithoutReport(broker, links),
+                DescribeBrokerStatusResponse.builder().build(),
+                List.of(),
+                List.of(),
+                null);
+    }
+
+    private Presence presenceWithoutReport(DescribeClusterResponse.Broker broker, Reachability links) {
+        int id = broker.brokerId();
         ClientException failure = Objects.requireNonNull(failures.get(id));
         boolean witnessed =
                 answers.isEmpty() ? !broker.isFenced() : !links.witnesses(id).isEmpty();
@@ -185,14 +209,7 @@ public final class ClusterInspector {
             presence = Presence.UNREACHABLE;
             unread.add("broker " + id + ", which is running: " + failure.getMessage());
         }
-        return new Broker(
-                id,
-                address(broker),
-                presence,
-                DescribeBrokerStatusResponse.builder().build(),
-                List.of(),
-                List.of(),
-                null);
+        return presence;
     }
 
     private static HostPort address(DescribeClusterResponse.Broker broker) {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record ClusterState(
         String clusterId,
+        Optional<ClusterSplit> split,
         List<Broker> brokers,
         Reachability links,
         Partition metadata,
@@ -47,6 +48,8 @@ public record ClusterState(
         UNREACHABLE,
         /** Neither the check nor any broker that answered reaches it. It may be running behind a network cut. */
         SILENT,
+        /** The broker at its address belongs to another cluster. */
+        FOREIGN,
         /** No broker reaches it, and its host refuses connections. */
         DOWN
     }

@@ -14,6 +14,7 @@ import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -30,26 +31,43 @@ public final class ReplicaReports {
         /** It answered. */
         record Answered(DescribeReplicasResponse response) implements Report {}
 
-        /** It did not, or not in a way that is understood. {@code refused} means that no process listens at its address. */
+        /** It did not, or not in a way that is understood. {@code refused} means that no broker of this cluster listens at its address. */
         record Unreachable(String why, boolean refused) implements Report {}
     }
 
     /** Asks all brokers about one partition. */
     public SortedMap<Integer, Report> ask(String topic, int partition) {
-        return ask(List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))));
+        return ask(List.of(new DescribeReplicasRequest.Topic(topic, List.of(partition))))
+                .reports();
     }
 
     /** Asks all brokers about all replicas they have. */
     public SortedMap<Integer, Report> askAll() {
-        return ask((List<DescribeReplicasRequest.Topic>) null);
+        return surveyAll().reports();
     }
 
-    private SortedMap<Integer, Report> ask(List<DescribeReplicasRequest.Topic> topics) {
+    /** The reports by broker id. A broker that has joined another cluster counts as down. */
+    public record Survey(SortedMap<Integer, Report> reports, Optional<ClusterSplit> split) {}
+
+    /** Like {@link #askAll}, and also tells whether the cluster has split. */
+    public Survey surveyAll() {
+        return ask(null);
+    }
+
+    private Survey ask(List<DescribeReplicasRequest.Topic> topics) {
         DescribeReplicasRequest request = new DescribeReplicasRequest(topics, false);
         SortedMap<Integer, Report> reports = new TreeMap<>();
+        DescribeClusterResponse cluster = describeCluster();
         BrokerSurvey<DescribeReplicasResponse> survey =
-                BrokerSurvey.of(client, registered(), probe -> describe(client, probe, request));
-        survey.answers().forEach((id, response) -> reports.put(id, new Report.Answered(response)));
+                BrokerSurvey.of(client, cluster.brokers(), probe -> describe(client, probe, request));
+        survey.answers()
+                .forEach((id, response) -> reports.put(
+                        id,
+                        ClusterSplit.isForeign(response, cluster.clusterId())
+                                ? new Report.Unreachable(
+                                        "the broker at its address belongs to another cluster, " + response.clusterId(),
+                                        true)
+                                : new Report.Answered(response)));
         survey.failures().forEach((id, failure) -> {
             if (failure.isDenial()) {
                 // The broker is there: reporting it as unreachable would suggest a recovery.
@@ -57,17 +75,19 @@ public final class ReplicaReports {
             }
             reports.put(id, new Report.Unreachable(failure.getMessage(), failure.isRefused()));
         });
-        return reports;
+        return new Survey(reports, ClusterSplit.in(survey.answers().values()));
     }
 
     /** The address of every registered broker, alive or not. */
     public SortedMap<Integer, HostPort> brokers() {
         SortedMap<Integer, HostPort> brokers = new TreeMap<>();
-        registered().forEach(broker -> brokers.put(broker.brokerId(), new HostPort(broker.host(), broker.port())));
+        describeCluster()
+                .brokers()
+                .forEach(broker -> brokers.put(broker.brokerId(), new HostPort(broker.host(), broker.port())));
         return brokers;
     }
 
-    private List<DescribeClusterResponse.Broker> registered() {
+    private DescribeClusterResponse describeCluster() {
         DescribeClusterRequest request = DescribeClusterRequest.builder()
                 .endpointType((byte) 1)
                 .includeFencedBrokers(true)
@@ -78,7 +98,7 @@ public final class ReplicaReports {
                 "asking for the brokers",
                 response.errorMessage(),
                 Operation.DESCRIBE.onCluster());
-        return response.brokers();
+        return response;
     }
 
     /**

@@ -26,7 +26,9 @@ final class BrokerChecks {
     private BrokerChecks() {}
 
     static Stream<Finding> down(ClusterState cluster) {
-        return cluster.brokers().stream().filter(broker -> !broker.alive()).map(broker -> down(cluster, broker));
+        return cluster.brokers().stream()
+                .filter(broker -> !broker.alive() && broker.presence() != ClusterState.Presence.FOREIGN)
+                .map(broker -> down(cluster, broker));
     }
 
     private static Finding down(ClusterState cluster, Broker broker) {

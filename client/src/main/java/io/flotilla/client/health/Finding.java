@@ -1,5 +1,6 @@
 package io.flotilla.client.health;
 
+import io.flotilla.client.admin.ClusterSplit;
 import java.util.List;
 
 /**
@@ -22,6 +23,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
 
     /** What a finding is about. Scripts match these names, so they never change. */
     public enum Kind {
+        CLUSTER_SPLIT(Severity.CRITICAL, ClusterSplit.ADVICE),
         METADATA_LEADERLESS(
                 Severity.CRITICAL,
                 "Start a majority of the metadata voters. If they are lost, see docs/operate/recovery.md."),
@@ -31,6 +33,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         DISK_FULL(Severity.CRITICAL, "Free space, shorten retention or add a broker."),
         COORDINATOR_FULL(Severity.CRITICAL, ""),
         BROKER_DOWN(Severity.WARNING, "Start it."),
+        FOREIGN_BROKER(Severity.WARNING, ClusterSplit.ADVICE),
         BROKER_CUT_OFF(Severity.WARNING, Kind.CHECK_NETWORK),
         LINK_BROKEN(Severity.WARNING, Kind.CHECK_NETWORK),
         BROKER_UNFIT(
@@ -76,6 +79,8 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),
+        DEPENDS_ON_ONE_BROKER(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),
+        DEPENDS_ON_ONE_RACK(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),
         LEADER_PREFERENCE_UNMET(Severity.INFO, "Other racks lead meanwhile; see docs/operate/balancing.md."),
         MOVING(Severity.INFO, "");
 

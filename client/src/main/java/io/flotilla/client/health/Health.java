@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 public record Health(List<Finding> findings) {
     /** To watch something new, add its {@link Finding.Kind} and a check here. */
     private static final List<Function<ClusterState, Stream<Finding>>> CHECKS = List.of(
+            TopologyChecks::split,
+            TopologyChecks::singlePoints,
             BrokerChecks::down,
             LinkChecks::cutOff,
             LinkChecks::oneWay,

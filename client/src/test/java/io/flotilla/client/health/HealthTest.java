@@ -322,6 +322,7 @@ class HealthTest {
                 .toList();
         return new ClusterState(
                 "id",
+                Optional.empty(),
                 brokers,
                 links(),
                 metadata,

@@ -120,6 +120,7 @@ public record ClusterSummary(
                 switch (broker.presence()) {
                     case ANSWERS -> cluster.isCutOff(id) ? "cut off" : state;
                     case UNREACHABLE -> "unreachable";
+                    case FOREIGN -> "in another cluster";
                     case SILENT, DOWN -> "down";
                 },
                 cluster.metadata().leader() == id,

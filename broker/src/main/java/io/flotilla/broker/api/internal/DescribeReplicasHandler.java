@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.peer.ClusterIds;
 import io.flotilla.broker.remote.StoreHealth;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Shards;
@@ -26,6 +27,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.DescribeReplicasResponse.ForeignCaller;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * DescribeReplicas (32020), for Flotilla's own commands: what this broker knows of its replicas, whether they lead, follow or
@@ -47,13 +50,21 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     private final Replicas replicas;
     private final Shards shards;
     private final Clock clock;
+    private final Supplier<ClusterIds> clusterIds;
 
-    public DescribeReplicasHandler(int nodeId, MetadataCache metadata, Replicas replicas, Shards shards, Clock clock) {
+    public DescribeReplicasHandler(
+            int nodeId,
+            MetadataCache metadata,
+            Replicas replicas,
+            Shards shards,
+            Clock clock,
+            Supplier<ClusterIds> clusterIds) {
         this.nodeId = nodeId;
         this.metadata = metadata;
         this.replicas = replicas;
         this.shards = shards;
         this.clock = clock;
+        this.clusterIds = clusterIds;
     }
 
     @Override
@@ -77,6 +88,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     @Override
     public CompletableFuture<DescribeReplicasResponse> handle(RequestContext context, DescribeReplicasRequest request) {
         MetadataImage image = metadata.image();
+        ClusterIds clusters = clusterIds.get();
         List<Asked> asked = request.topics() == null ? all(image) : asked(request, image);
         return (request.brief() ? notable(asked) : CompletableFuture.completedFuture(asked))
                 .thenCompose(chosen -> PartitionCalls.gather(chosen, this::describe))
@@ -86,6 +98,10 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         .peers(peers(image, silences))
                         .replicas(described)
                         .omitted(asked.size() - described.size())
+                        .clusterId(clusters.own())
+                        .foreignCallers(clusters.foreign().entrySet().stream()
+                                .map(caller -> new ForeignCaller(caller.getKey(), caller.getValue()))
+                                .toList())
                         .build());
     }
 

@@ -137,6 +137,7 @@ public final class BrokerProperties {
     public static final Property<Integer> DEFAULT_REPLICATION_FACTOR = Property.integer("default.replication.factor")
             .range(1, 15)
             .byDefault("1")
+            .changeable()
             .doc("Replicas of each partition of a topic whose creator does not say. While it is not set, it is 3"
                     + " where controller.quorum.voters names three or more brokers. A partition serves while a majority of its"
                     + " replicas is alive, so two replicas survive no failure.");

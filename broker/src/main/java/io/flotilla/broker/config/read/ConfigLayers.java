@@ -2,6 +2,7 @@ package io.flotilla.broker.config.read;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /**
@@ -30,6 +31,12 @@ public record ConfigLayers(
     public <T> T value(Property<T> property) {
         List<Setting> settings = settings(property);
         return settings.isEmpty() ? null : property.parse(settings.get(0).value());
+    }
+
+    /** The value that was set at run time, if any. */
+    public <T> Optional<T> dynamicValue(Property<T> property) {
+        return Optional.ofNullable(broker.getOrDefault(property.name(), cluster.get(property.name())))
+                .map(property::parse);
     }
 
     private static void add(List<Setting> settings, String name, String value, ConfigSource source) {

@@ -2,9 +2,11 @@ package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.ReplicationProperties;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
@@ -75,6 +77,8 @@ public final class NewSettings {
                 Refusal.unlessFormat(name, 5, features);
             } else if (name.equals(LogProperties.CLEANUP_PAUSED.name())) {
                 Refusal.unlessFormat(name, LogProperties.CLEANUP_PAUSED_FORMAT, features);
+            } else if (name.equals(BrokerProperties.DEFAULT_REPLICATION_FACTOR.name())) {
+                Refusal.unlessFormat(name, ReplicationProperties.DYNAMIC_FACTOR_FORMAT, features);
             }
         }
         if (features.formatVersion() >= 2) {

@@ -2,6 +2,7 @@ package io.flotilla.broker.api.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.peer.ClusterIds;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.replica.TestTransactions;
@@ -15,6 +16,7 @@ import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -48,7 +50,8 @@ class DescribeReplicasHandlerTest {
                 TestClient.metadata(cluster),
                 cluster.broker(broker).replicas(),
                 cluster.broker(broker).shards(),
-                cluster.loop);
+                cluster.loop,
+                () -> new ClusterIds("cluster", Map.of()));
         return client.ask(handler, 0, request).join();
     }
 

@@ -1,0 +1,55 @@
+package io.flotilla.broker.peer;
+
+import io.flotilla.broker.env.Clock;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The brokers of other clusters that have called this one in the last few seconds. Thread-safe. */
+@NullMarked
+final class ForeignCallers {
+    private static final Logger LOG = LoggerFactory.getLogger(ForeignCallers.class);
+    private static final int MAX_CALLERS = 32;
+
+    private final Clock clock;
+    private final Map<Integer, Call> calls = new TreeMap<>();
+
+    private record Call(String clusterId, long nanos) {}
+
+    ForeignCallers(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Notes a refused handshake, and logs the first of a series. */
+    synchronized void refused(int nodeId, String clusterId, String ownClusterId) {
+        expire();
+        if (calls.size() >= MAX_CALLERS && !calls.containsKey(nodeId)) {
+            return;
+        }
+        Call call = new Call(clusterId.replaceAll("\\P{Graph}", "?"), clock.nanoTime());
+        if (calls.put(nodeId, call) == null) {
+            LOG.error(
+                    "The brokers belong to different clusters: this one to cluster {}, and broker {} to cluster {}."
+                            + " Wipe no disk; see docs/operate/recovery.md#the-cluster-has-split",
+                    ownClusterId,
+                    nodeId,
+                    call.clusterId());
+        }
+    }
+
+    /** Returns their cluster ids by node id. */
+    synchronized Map<Integer, String> clusters() {
+        expire();
+        Map<Integer, String> clusters = new TreeMap<>();
+        calls.forEach((nodeId, call) -> clusters.put(nodeId, call.clusterId()));
+        return clusters;
+    }
+
+    private void expire() {
+        long now = clock.nanoTime();
+        calls.values().removeIf(call -> TimeUnit.NANOSECONDS.toMillis(now - call.nanos()) > PeerReception.SILENCE_MS);
+    }
+}
