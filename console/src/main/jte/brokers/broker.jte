@@ -60,7 +60,7 @@
         <p class="body muted">Unknown, because the broker ${broker.state().equals("down") ? "is down" : "did not answer"}.</p>
       @else
         <div class="table"><table class="cards">
-          <thead><tr><th>Log directory</th><th>State</th><th class="num">Capacity</th><th class="num">Free</th><th>Used</th></tr></thead>
+          <thead><tr><th>Log directory</th><th>State</th><th class="num">Capacity</th><th class="num">Free</th><th>Used</th><th>Free space lasts</th><th>Growing</th></tr></thead>
           <tbody>
           @for(var disk : broker.disks())
             <tr>
@@ -69,6 +69,8 @@
               <td data-label="Capacity" class="num">${Formats.bytes(disk.totalBytes())}</td>
               <td data-label="Free" class="num">${Formats.bytes(disk.freeBytes())}</td>
               <td data-label="Used">@if(disk.totalBytes() > 0)<progress aria-label="Used disk space" max="${disk.totalBytes()}" value="${disk.totalBytes() - disk.freeBytes()}"></progress>@else–@endif</td>
+              <td data-label="Free space lasts">${disk.forecast().lasts()}</td>
+              <td data-label="Growing" class="wrap">${disk.forecast().growingTopics().isEmpty() ? "–" : disk.forecast().growingTopics()}</td>
             </tr>
           @endfor
           </tbody>

@@ -9,6 +9,14 @@ response
     reason       string      # such as disk_full; later releases add more
     detail       string      # a clause without a full stop
     recovering   bool        # the cause has ended, and the broker waits before it leads again
+  disks          []DiskTrend # the log directories that it has watched for long enough
+    path         string      # absolute
+    windowMs     int64       # the period that the other fields cover
+    usedBytes    int64       # by how much the free space has shrunk; negative if it has grown
+    spareBytes   int64       # what is free beyond log.dir.min.free.bytes
+    topics       []TopicGrowth   # those that have grown most, in that order
+      name       string
+      bytes      int64
   links          []Link      # one for each other registered broker
     brokerId     int32
     alive        bool        # heartbeats pass directly in both directions

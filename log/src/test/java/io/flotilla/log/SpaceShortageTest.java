@@ -115,6 +115,30 @@ class SpaceShortageTest {
     }
 
     @Test
+    void theBallastLetsWritesAndARestartThroughWhenAnotherProgramFillsTheDisk() throws IOException {
+        fixture.open();
+        fixture.disk.setCapacity(1 << 30);
+        fixture.directory.upkeep(4 << 20);
+
+        fixture.disk.setCapacity(fixture.disk.totalSpace(LogFixture.ROOT) - fixture.disk.freeSpace(LogFixture.ROOT));
+        append();
+        fixture.tasks.runAll();
+        assertThat(fixture.durable).isEmpty();
+        fixture.directory.upkeep(4 << 20);
+        fixture.tasks.runAll();
+        assertThat(fixture.durable).containsExactly(1L);
+        assertThat(fixture.directory.isShortOfSpace()).isTrue();
+
+        fixture.kill();
+        fixture.disk.setCapacity(fixture.disk.totalSpace(LogFixture.ROOT) - fixture.disk.freeSpace(LogFixture.ROOT));
+        fixture.open();
+        append();
+        fixture.tasks.runAll();
+        assertThat(fixture.log.durableIndex()).isEqualTo(2);
+        fixture.close();
+    }
+
+    @Test
     void shortOfSpaceIsToldBeforeTheDiskIsFull() throws IOException {
         fixture.open();
         fixture.disk.setCapacity(10 << 20);

@@ -67,6 +67,9 @@ public final class SimCommand implements ExtraCommand {
                             + " (default: ${DEFAULT-VALUE}).")
     private String faults = "all";
 
+    @Option(names = "--always", paramLabel = "LIST", description = "Those kinds of --faults that every seed draws.")
+    private String always = "none";
+
     @Option(
             names = "--minutes",
             paramLabel = "M",
@@ -156,23 +159,30 @@ public final class SimCommand implements ExtraCommand {
                     spec.commandLine(),
                     "--unhealed needs one of these in --faults: kill, restart, power, pause, partition, one-way, hanging-disk");
         }
+        if (!always.equals("none") && (mirror || !faults().containsAll(parse("--always", always)))) {
+            throw new ParameterException(spec.commandLine(), "--always takes only kinds of --faults, and no --mirror");
+        }
         int seconds = (int) Math.max(1, Math.round(minutes * 60));
-        return new SimOptions(seed, brokers, faults(), seconds, false, mirror, unhealed);
+        return new SimOptions(seed, brokers, faults(), seconds, false, mirror, unhealed, parse("--always", always));
     }
 
     private Set<Fault> faults() {
-        if (faults.equals("all")) {
+        return parse("--faults", faults);
+    }
+
+    private Set<Fault> parse(String option, String list) {
+        if (list.equals("all")) {
             return EnumSet.allOf(Fault.class);
         }
         EnumSet<Fault> chosen = EnumSet.noneOf(Fault.class);
-        if (!faults.equals("none")) {
-            for (String name : faults.split(",", -1)) {
+        if (!list.equals("none")) {
+            for (String name : list.split(",", -1)) {
                 chosen.add(Arrays.stream(Fault.values())
                         .filter(fault -> fault.option().equals(name.trim()))
                         .findFirst()
                         .orElseThrow(() -> new ParameterException(
                                 spec.commandLine(),
-                                "--faults: there is no kind '" + name + "'; there are "
+                                option + ": there is no kind '" + name + "'; there are "
                                         + names(EnumSet.allOf(Fault.class)))));
             }
         }

@@ -14,25 +14,30 @@ import java.util.stream.Collectors;
  * @param readable whether to keep a trace in words
  * @param mirrors whether a second cluster mirrors the first
  * @param unhealed whether every seed leaves a fault unhealed, and not only some
+ * @param always those of the faults that every seed draws
  */
 record SimOptions(
-        long seed, int brokers, Set<Fault> faults, int seconds, boolean readable, boolean mirrors, boolean unhealed) {
+        long seed,
+        int brokers,
+        Set<Fault> faults,
+        int seconds,
+        boolean readable,
+        boolean mirrors,
+        boolean unhealed,
+        Set<Fault> always) {
     SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolean readable) {
-        this(seed, brokers, faults, seconds, readable, false, false);
+        this(seed, brokers, faults, seconds, readable, false, false, Set.of());
     }
 
     SimOptions withSeed(long other) {
-        return new SimOptions(other, brokers, faults, seconds, readable, mirrors, unhealed);
+        return new SimOptions(other, brokers, faults, seconds, readable, mirrors, unhealed, always);
     }
 
     /** What plays this again, with its trace. */
     String command() {
         String kinds = faults.size() == Fault.values().length
                 ? ""
-                : " --faults "
-                        + (faults.isEmpty()
-                                ? "none"
-                                : faults.stream().map(Fault::option).collect(Collectors.joining(",")));
+                : " --faults " + (faults.isEmpty() ? "none" : names(faults));
         return String.format(
                 Locale.ROOT,
                 "bin/flotilla sim%s%s --seed %d --brokers %d --minutes %.4f%s --trace",
@@ -41,18 +46,22 @@ record SimOptions(
                 seed,
                 brokers,
                 seconds / 60.0,
-                kinds);
+                kinds + (always.isEmpty() ? "" : " --always " + names(always)));
+    }
+
+    private static String names(Set<Fault> kinds) {
+        return kinds.stream().map(Fault::option).collect(Collectors.joining(","));
     }
 
     SimOptions withMirror() {
-        return new SimOptions(seed, brokers, faults, seconds, readable, true, unhealed);
+        return new SimOptions(seed, brokers, faults, seconds, readable, true, unhealed, always);
     }
 
     SimOptions withUnhealedFault() {
-        return new SimOptions(seed, brokers, faults, seconds, readable, mirrors, true);
+        return new SimOptions(seed, brokers, faults, seconds, readable, mirrors, true, always);
     }
 
     SimOptions withTrace() {
-        return new SimOptions(seed, brokers, faults, seconds, true, mirrors, unhealed);
+        return new SimOptions(seed, brokers, faults, seconds, true, mirrors, unhealed, always);
     }
 }

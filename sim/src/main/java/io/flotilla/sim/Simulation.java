@@ -141,6 +141,7 @@ final class Simulation {
         this.features = new FeatureWorkload(newClient("features"), cluster, options.seconds());
         this.faults = new FaultDriver(
                 world, network, cluster, admin, balance, allowedFaults(), cachesWrites, variant.mostDrift());
+        allowedFaults().stream().filter(options.always()::contains).forEach(faults::force);
     }
 
     private List<Fault> allowedFaults() {

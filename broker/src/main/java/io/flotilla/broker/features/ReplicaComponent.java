@@ -8,12 +8,14 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.monitor.DescribeBrokerStatusHandler;
+import io.flotilla.broker.monitor.DiskTrends;
 import io.flotilla.broker.request.Handler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +25,20 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ReplicaComponent implements Component {
     private static final long CLOSE_POLL_MS = 20;
+    private static final long TREND_POLL_MS = 2_000;
 
     private final BrokerParts parts;
     private final Replicas replicas;
+    private final DiskTrends trends;
+    private final PeriodicTask trendSamples;
     private MetadataImage previous = MetadataImage.EMPTY;
 
     public ReplicaComponent(BrokerParts parts) {
         this.parts = parts;
         this.replicas = parts.replicas();
+        this.trends = new DiskTrends(
+                replicas, parts.environment().clock(), parts.config().get(StorageProperties.MIN_FREE_BYTES));
+        this.trendSamples = PeriodicTask.every(parts.metadataLoop(), TREND_POLL_MS, trends::tick);
         BrokerGauges.follow(parts.metrics(), replicas, parts.metadata());
         BrokerGauges.followTransactions(
                 parts.metrics(), replicas, parts.environment().clock());
@@ -50,6 +58,7 @@ public final class ReplicaComponent implements Component {
                                 .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR)
                                 .orElse(parts.config().get(BrokerProperties.DEFAULT_REPLICATION_FACTOR)),
                         parts.shards(),
+                        trends,
                         parts.peers(),
                         parts.fitness(),
                         () -> parts.layers(parts.metadata().image()).value(LogProperties.CLEANUP_PAUSED)),
@@ -68,6 +77,11 @@ public final class ReplicaComponent implements Component {
     public void start() {
         parts.peerLinks().listen(parts.shards());
         parts.shards().start();
+    }
+
+    @Override
+    public void metadataLoaded() {
+        trendSamples.start();
     }
 
     @Override
@@ -90,6 +104,7 @@ public final class ReplicaComponent implements Component {
 
     @Override
     public CompletableFuture<Void> stop() {
+        trendSamples.stop();
         // A full disk must not keep the broker from stopping.
         PeriodicTask abandonFullDisks =
                 PeriodicTask.every(parts.metadataLoop(), CLOSE_POLL_MS, parts.directories()::leaveWhatFindsNoRoom);

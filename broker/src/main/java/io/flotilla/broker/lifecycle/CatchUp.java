@@ -119,7 +119,7 @@ public final class CatchUp {
             return false;
         }
         RaftCore core = replica.group().core();
-        if (isInSync(id, core)) {
+        if (isInSync(id, core) || waitsForSpace(replica)) {
             caughtUp.add(id);
             return false;
         }
@@ -143,7 +143,12 @@ public final class CatchUp {
             return isInMinority || isCutOffFromLeader(id, assignment);
         }
         RaftCore core = replica.group().core();
-        return !isInSync(id, core) && !cannotGetVote(core, assignment);
+        return !isInSync(id, core) && !cannotGetVote(core, assignment) && !waitsForSpace(replica);
+    }
+
+    /** Such a replica may never catch up, and its broker must serve the requests that free space. */
+    private static boolean waitsForSpace(Replica replica) {
+        return replica.directory().isShortOfSpace() && replica.leaderId() != RaftCore.NO_NODE;
     }
 
     /** No majority depends on an observer of the metadata, or on a replica that a reassignment still adds. */

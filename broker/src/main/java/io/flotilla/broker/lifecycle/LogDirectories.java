@@ -385,7 +385,7 @@ public final class LogDirectories {
         } catch (ShortageException e) {
             LOG.debug("{} is not usable yet", directory.path(), e);
         } catch (IOException e) {
-            directory.fail("failed to read its free space", e);
+            directory.fail("failed to check its free space", e);
         }
     }
 

@@ -298,7 +298,7 @@ public final class ReplicaOpener {
         ReplicaStorage storage = new ReplicaStorage(
                 nodeId,
                 log,
-                directory.journal(),
+                directory,
                 intakeBudget(directory),
                 shard,
                 replica::stop,

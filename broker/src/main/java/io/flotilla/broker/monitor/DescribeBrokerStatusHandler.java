@@ -26,6 +26,7 @@ public final class DescribeBrokerStatusHandler
     private final MetadataCache metadata;
     private final IntSupplier defaultReplicationFactor;
     private final Shards shards;
+    private final DiskTrends disks;
     private final Peers peers;
     private final Fitness fitness;
     private final BooleanSupplier cleanupPaused;
@@ -35,6 +36,7 @@ public final class DescribeBrokerStatusHandler
             MetadataCache metadata,
             IntSupplier defaultReplicationFactor,
             Shards shards,
+            DiskTrends disks,
             Peers peers,
             Fitness fitness,
             BooleanSupplier cleanupPaused) {
@@ -42,6 +44,7 @@ public final class DescribeBrokerStatusHandler
         this.metadata = metadata;
         this.defaultReplicationFactor = defaultReplicationFactor;
         this.shards = shards;
+        this.disks = disks;
         this.peers = peers;
         this.fitness = fitness;
         this.cleanupPaused = cleanupPaused;
@@ -79,6 +82,7 @@ public final class DescribeBrokerStatusHandler
         return CompletableFuture.completedFuture(DescribeBrokerStatusResponse.builder()
                 .defaultReplicationFactor(defaultReplicationFactor.getAsInt())
                 .problems(problems())
+                .disks(disks.describe())
                 .links(links())
                 .cleanupPaused(cleanupPaused.getAsBoolean())
                 .build());

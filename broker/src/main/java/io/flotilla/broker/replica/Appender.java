@@ -95,18 +95,17 @@ final class Appender {
         }
         int offsets = (int) view.offsetCount();
         boolean patient = acks != Acks.ALL;
-        boolean needsRoom = guard != null;
         if (view.hasProducerId()
                 && (guard != null || !view.isTransactional())
                 && !isNextInSequence(offsets, patient, guard, config, deadlineNanos, done)) {
             batch.release();
             return;
         }
-        if (needsRoom && replica.directory().isShortOfSpace()) {
+        String shortage = guard == null ? null : replica.spaceShortage();
+        if (shortage != null) {
             // Not before its producer is noted: the next batch may find room again, and would be taken for the first.
             batch.release();
-            done.accept(ProduceResult.failed(
-                    ErrorCode.KAFKA_STORAGE_ERROR, "the disk of broker " + replica.leaderId() + " is short of space"));
+            done.accept(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, shortage));
             return;
         }
         ProduceResult tooFewReplicas = acks == Acks.ALL ? replica.minInSync().refusal() : null;

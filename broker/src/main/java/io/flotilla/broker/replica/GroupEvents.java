@@ -129,6 +129,17 @@ final class GroupEvents implements GroupListener {
         replica.tellFirstIndex(firstIndex);
     }
 
+    @Override
+    public void logStartCommitted(long logStart) {
+        long offset = Math.min(logStart, replica.highWatermark);
+        if (offset > log.logStartOffset()) {
+            long firstIndex = log.firstIndex();
+            log.retention().advanceLogStart(offset);
+            replica.publishPositions();
+            replica.tellFirstIndex(firstIndex);
+        }
+    }
+
     /** Passes the high watermark to the listeners. */
     void reportHighWatermark() {
         for (ReplicaListener listener : listeners) {

@@ -3,6 +3,7 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.config.Durability;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.raft.host.RaftGroup;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
@@ -66,13 +67,19 @@ final class MinInSync {
         return ProduceResult.failed(
                 ErrorCode.NOT_ENOUGH_REPLICAS,
                 "the in-sync replicas of %s are %s, and min.insync.replicas requires %d"
-                        .formatted(replica.name(), replica.group().core().inSyncReplicas(), required));
+                        .formatted(replica.name(), inSync(), required));
+    }
+
+    /** A full follower would leave the in-sync replicas with the next batch. */
+    private NodeSet inSync() {
+        NodeSet inSync = replica.group().core().inSyncReplicas();
+        NodeSet full = replica.group().fullFollowers();
+        return full.isEmpty() ? inSync : inSync.minus(full);
     }
 
     private boolean lacksReplicas() {
         RaftGroup group = replica.group();
-        if (!group.core().requiresMoreThanMajority()
-                || group.core().inSyncReplicas().size() >= required) {
+        if (!group.core().requiresMoreThanMajority() || inSync().size() >= required) {
             return false;
         }
         return shard.clock().nanoTime() - changedNanos > JOIN_NANOS || group.votersOnLiveBrokers() < required;

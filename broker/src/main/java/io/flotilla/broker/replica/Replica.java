@@ -187,6 +187,16 @@ public final class Replica extends ReplicaView {
         return mirror;
     }
 
+    /** Says which full disks keep this leader from taking clients' records; null if none do. */
+    public String spaceShortage() {
+        if (directory().isShortOfSpace()) {
+            return "the disk of broker " + leaderId + " is short of space";
+        }
+        return group.needsFullFollowers()
+                ? "the disks of brokers " + group.fullFollowers() + " are short of space"
+                : null;
+    }
+
     MinInSync minInSync() {
         return minInSync;
     }

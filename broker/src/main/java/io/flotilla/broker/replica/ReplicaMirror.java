@@ -130,7 +130,7 @@ public final class ReplicaMirror {
 
     /** Whether the partition takes the source's records now: it has free space, and its disk and followers keep up. */
     public boolean hasCapacity() {
-        return !backlog.mustWait() && !replica.directory().isShortOfSpace();
+        return !backlog.mustWait() && replica.spaceShortage() == null;
     }
 
     /** Appends a mirror entry. */

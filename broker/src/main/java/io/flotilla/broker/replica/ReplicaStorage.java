@@ -3,7 +3,7 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.mirror.MirrorCodec;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.LogSnapshot;
@@ -11,6 +11,7 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.remote.ManifestCodec;
 import io.flotilla.log.snapshot.InvalidSnapshotException;
 import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.host.DiskSpace;
 import io.flotilla.raft.host.GroupStorage;
 import io.flotilla.raft.host.IntakeBudget;
 import io.flotilla.raft.message.ConfigurationCodec;
@@ -43,7 +44,7 @@ public final class ReplicaStorage implements GroupStorage {
 
     private final int nodeId;
     private final PartitionLog log;
-    private final HardStateJournal journal;
+    private final LogDirectory directory;
     private final IntakeBudget intakeBudget;
     private final EventLoop loop;
     private final Clock clock;
@@ -66,7 +67,7 @@ public final class ReplicaStorage implements GroupStorage {
     public ReplicaStorage(
             int nodeId,
             PartitionLog log,
-            HardStateJournal journal,
+            LogDirectory directory,
             IntakeBudget intakeBudget,
             Shard shard,
             Consumer<Throwable> failed,
@@ -74,7 +75,7 @@ public final class ReplicaStorage implements GroupStorage {
             Consumer<Damage> onDamage) {
         this.nodeId = nodeId;
         this.log = log;
-        this.journal = journal;
+        this.directory = directory;
         this.intakeBudget = intakeBudget;
         this.loop = shard.loop();
         this.clock = shard.clock();
@@ -95,7 +96,9 @@ public final class ReplicaStorage implements GroupStorage {
 
     @Override
     public void persist(HardState state, Runnable persisted) {
-        journal.save(log.id().group(), new io.flotilla.log.meta.HardState(state.term(), state.votedFor()), loop)
+        directory
+                .journal()
+                .save(log.id().group(), new io.flotilla.log.meta.HardState(state.term(), state.votedFor()), loop)
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
                         // From now on the journal says whether this replica remembers.
@@ -152,6 +155,19 @@ public final class ReplicaStorage implements GroupStorage {
     @Override
     public IntakeBudget intakeBudget() {
         return intakeBudget;
+    }
+
+    @Override
+    public DiskSpace diskSpace() {
+        if (!directory.isShortOfSpace()) {
+            return DiskSpace.ENOUGH;
+        }
+        return directory.hasHalfOfReserve() ? DiskSpace.SHORT : DiskSpace.CRITICAL;
+    }
+
+    @Override
+    public long committedLogStart() {
+        return log.logStartOffset();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.netty.buffer.ByteBuf;
+import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Order;
@@ -44,6 +45,16 @@ class MinInSyncTest {
         assertThat(cluster.replica(1).highWatermark()).isEqualTo(1);
         assertThat(answer).isNotDone();
         return answer;
+    }
+
+    @Test
+    void aFollowerOnAFullDiskDoesNotCount() throws IOException {
+        cluster.configureTopic(Map.of("min.insync.replicas", "3"));
+        cluster.broker(cluster.awaitLeader() % 3 + 1).directory("/data").upkeep(Long.MAX_VALUE);
+        assertThat(send(Batches.of("its acknowledgement reports the shortage"))).isNotCompletedExceptionally();
+        cluster.loop.advance(2_000);
+        assertThat(send(Batches.of("refused")))
+                .isCompletedWithValueMatching(result -> result.error() == ErrorCode.NOT_ENOUGH_REPLICAS);
     }
 
     @Test

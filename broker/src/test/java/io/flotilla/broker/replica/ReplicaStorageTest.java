@@ -29,7 +29,7 @@ class ReplicaStorageTest {
         ReplicaStorage storage = new ReplicaStorage(
                 leader,
                 replica.log(),
-                replica.directory().journal(),
+                replica.directory(),
                 new IntakeBudget(() -> 1, bytes -> {}, nanos -> {}),
                 cluster.broker(leader).shards().shardOf(replica.id()),
                 failures::add,

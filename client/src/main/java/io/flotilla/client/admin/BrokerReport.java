@@ -103,7 +103,8 @@ final class BrokerReport {
                         dir.errorCode() != ErrorCode.NONE.code(),
                         dir.isSlow(),
                         dir.totalBytes(),
-                        dir.usableBytes()))
+                        dir.usableBytes(),
+                        DiskForecast.of(dir.logDir(), status.disks())))
                 .toList();
     }
 }

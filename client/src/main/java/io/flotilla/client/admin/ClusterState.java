@@ -74,7 +74,8 @@ public record ClusterState(
     }
 
     /** A log directory. The sizes are those of its file system, in bytes, and -1 if unknown. */
-    public record Disk(String path, boolean failed, boolean slow, long totalBytes, long freeBytes) {}
+    public record Disk(
+            String path, boolean failed, boolean slow, long totalBytes, long freeBytes, DiskForecast forecast) {}
 
     /**
      * A Raft group. The lists hold broker ids.

@@ -4,7 +4,6 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.Balancing;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Broker;
-import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
@@ -13,10 +12,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The findings about single brokers and their disks. */
+/** The findings about single brokers. */
 final class BrokerChecks {
-    private static final double MIN_FREE_SHARE = 0.1;
-
     /** A decommission leaves the cluster metadata this many voters, if it had them. */
     private static final int MIN_VOTERS = 3;
 
@@ -78,37 +75,6 @@ final class BrokerChecks {
                 ? "Start it, or remove it with " + decommission
                 : "Start it, with empty log directories if its disks are lost. To remove it, add a broker first and then run "
                         + decommission;
-    }
-
-    static Stream<Finding> disks(ClusterState cluster) {
-        return cluster.brokers().stream()
-                .flatMap(broker -> broker.disks().stream().flatMap(disk -> disk(broker, disk)));
-    }
-
-    static Stream<Finding> slowDisks(ClusterState cluster) {
-        return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
-                .filter(Disk::slow)
-                .map(disk -> new Finding(
-                        Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
-    }
-
-    private static String name(Broker broker, Disk disk) {
-        return "Log directory %s of broker %d".formatted(disk.path(), broker.id());
-    }
-
-    private static Stream<Finding> disk(Broker broker, Disk disk) {
-        String name = name(broker, disk);
-        if (disk.failed()) {
-            return Stream.of(new Finding(Kind.DISK_FAILED, name + " has failed"));
-        }
-        String free = "%s has %s of %s free"
-                .formatted(name, Amounts.bytes(disk.freeBytes()), Amounts.bytes(disk.totalBytes()));
-        String refusal = ReplicaCodes.shortOfSpace(disk.path());
-        if (broker.replicas().stream().anyMatch(replica -> refusal.equals(replica.problem()))) {
-            return Stream.of(new Finding(Kind.DISK_FULL, free + " and refuses new records"));
-        }
-        boolean filling = disk.freeBytes() >= 0 && disk.freeBytes() < disk.totalBytes() * MIN_FREE_SHARE;
-        return filling ? Stream.of(new Finding(Kind.DISK_FILLING, free)) : Stream.empty();
     }
 
     static Stream<Finding> pausedCleanup(ClusterState cluster) {

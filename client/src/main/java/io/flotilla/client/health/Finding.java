@@ -78,6 +78,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
+        DISK_FORECAST(Severity.INFO, "Unless retention begins to delete by then, shorten it or add space."),
         MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),
         DEPENDS_ON_ONE_BROKER(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),
         DEPENDS_ON_ONE_RACK(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),

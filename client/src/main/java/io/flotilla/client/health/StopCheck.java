@@ -4,6 +4,8 @@ import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.Reachability;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Whether one broker can be stopped now. The answer is for one broker at a time: stopping it changes the answer for the others.
@@ -15,12 +17,14 @@ import java.util.List;
 public record StopCheck(int broker, boolean safe, List<String> partitions) {
     public static StopCheck of(ClusterState cluster, int broker) {
         boolean alive = cluster.brokers().stream().anyMatch(other -> other.id() == broker && other.alive());
+        Map<Integer, Set<String>> full = DiskChecks.fullReplicas(cluster);
         List<String> needing = PartitionChecks.names(
-                cluster.groups(), partition -> alive && needs(partition, broker, cluster.links()));
+                cluster.groups(), partition -> alive && needs(partition, broker, cluster.links(), full));
         return new StopCheck(broker, needing.isEmpty() && cluster.unread().isEmpty(), needing);
     }
 
-    private static boolean needs(Partition partition, int broker, Reachability links) {
+    /** @param full by broker, the replicas that would leave the in-sync set with the next record */
+    private static boolean needs(Partition partition, int broker, Reachability links, Map<Integer, Set<String>> full) {
         if (partition.leader() == ClusterState.NO_LEADER) {
             // Without a leader nobody knows which replicas are in sync, and the election may need any of them.
             return partition.replicas().contains(broker);
@@ -28,8 +32,9 @@ public record StopCheck(int broker, boolean safe, List<String> partitions) {
         if (!partition.inSync().contains(broker)) {
             return false;
         }
-        List<Integer> left =
-                partition.inSync().stream().filter(id -> id != broker).toList();
+        List<Integer> left = partition.inSync().stream()
+                .filter(id -> id != broker && !full.getOrDefault(id, Set.of()).contains(partition.name()))
+                .toList();
         return left.stream().allMatch(leader -> areTooFew(links.reachedBy(leader, left), partition));
     }
 

@@ -7,6 +7,7 @@ import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.ClusterState.Presence;
+import io.flotilla.client.admin.DiskForecast;
 import io.flotilla.client.admin.Reachability;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.client.mirror.MirrorAnswers;
@@ -125,7 +126,7 @@ class HealthTest {
 
     @Test
     void aSlowDiskHidesNoOtherFinding() {
-        disks.add(new Disk("/slow", false, true, 100, 9));
+        disks.add(new Disk("/slow", false, true, 100, 9, DiskForecast.UNKNOWN));
         assertThat(kinds()).containsExactly(Kind.DISK_FILLING, Kind.DISK_SLOW);
     }
 
@@ -140,11 +141,11 @@ class HealthTest {
     @Test
     void disksAreFullWhenTheBrokerSaysSo() {
         disks.addAll(List.of(
-                new Disk("/fine", false, false, 100, 10),
-                new Disk("/unknown", false, false, -1, -1),
-                new Disk("/filling", false, false, 100, 9),
-                new Disk("/full", false, false, 100, 50),
-                new Disk("/failed", true, false, -1, -1)));
+                new Disk("/fine", false, false, 100, 10, DiskForecast.UNKNOWN),
+                new Disk("/unknown", false, false, -1, -1, DiskForecast.UNKNOWN),
+                new Disk("/filling", false, false, 100, 9, DiskForecast.UNKNOWN),
+                new Disk("/full", false, false, 100, 50, DiskForecast.UNKNOWN),
+                new Disk("/failed", true, false, -1, -1, DiskForecast.UNKNOWN)));
         reports.add(open().problem(ReplicaCodes.shortOfSpace("/full")).build());
 
         assertThat(Health.of(cluster()).findings())
@@ -153,6 +154,27 @@ class HealthTest {
                         "Log directory /full of broker 1 has 50 B of 100 B free and refuses new records",
                         "Log directory /failed of broker 1 has failed",
                         "Log directory /filling of broker 1 has 9 B of 100 B free");
+    }
+
+    @Test
+    void aReplicaOnAFullDiskCannotStandInForAStoppedBroker() {
+        disks.add(new Disk("/full", false, false, 1 << 30, 100 << 20, DiskForecast.UNKNOWN));
+        reports.add(open().problem(ReplicaCodes.shortOfSpace("/full")).build());
+        assertThat(stoppable(partition(2, "123", "123", 1))).containsExactly(1, 4);
+    }
+
+    @Test
+    void aForecastIsAdviceAndReachesOnlySoFarAhead() {
+        var growing = List.of(new DescribeBrokerStatusResponse.TopicGrowth("logs", 60 << 20));
+        for (long spareBytes : List.of(600L << 20, 600L << 30)) {
+            var trend = new DescribeBrokerStatusResponse.DiskTrend("/data", 60_000, 60 << 20, spareBytes, growing);
+            disks.add(new Disk("/data", false, false, spareBytes, spareBytes, new DiskForecast(trend)));
+        }
+
+        Health health = Health.of(cluster());
+        assertThat(health.status()).isEqualTo(Health.Status.HEALTHY);
+        assertThat(health.findings()).hasSize(1);
+        assertThat(health.findings().get(0).message()).contains("which lasts about 10", "growing: logs (1", "MiB/s)");
     }
 
     @Test

@@ -47,7 +47,7 @@ class DiskFullTest {
         }
     }
 
-    /** Who is short of space lets others lead, and goes on following. */
+    /** Who is short of space lets others lead. */
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
     @Tag("full")
@@ -69,8 +69,8 @@ class DiskFullTest {
             int second = leader(clients);
             cluster.fillDisk(second, 1 << 20);
             Await.until("the last broker leads", () -> leader(clients) == 6 - first - second);
-            cluster.fillDisk(6 - first - second, 1 << 20);
             Await.until("records are refused", () -> !isTaken(cluster, "refused"));
+            cluster.fillDisk(6 - first - second, 1 << 20);
             assertThat(leader(clients)).as("nobody has room").isEqualTo(6 - first - second);
             cluster.freeDisk(first);
             Await.until("the preferred broker leads, as it has room", () -> leader(clients) == first);

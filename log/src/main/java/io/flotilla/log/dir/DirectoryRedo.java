@@ -125,6 +125,13 @@ final class DirectoryRedo {
         }
     }
 
+    /** Makes logs sync their own segments for now, so that the journal does not grow into the disk's reserve. */
+    void setPaused(boolean paused) {
+        if (flusher.redo() != null) {
+            flusher.redo().setBytes(paused ? 0 : bytes);
+        }
+    }
+
     /** Closes its files, when no log is open any more. */
     void close() {
         if (flusher.redo() != null) {

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * .lock                 held while it is open       .last-stop  how it was closed, once it is
  * .registered           since when it has been its broker's       .moves  replicas that are to move between directories
  * .counter              shows a rollback of this directory, or of a peer's
+ * .ballast              space to release when the disk is full
  * hard-state.journal    term and vote of every group
  * redo-0.journal, redo-1.journal  small appends that their segments have not been synced for
  * TOPIC-PARTITION/      a log: partition.metadata, and for each segment .log, .index, .timeindex; .snapshot files
@@ -96,7 +97,7 @@ public final class LogDirectory {
         this.redo = new DirectoryRedo(this.files, path, flusher, syncing);
         this.removals = new PacedRemovals(this.files, blocking);
         this.open = new OpenLogs(this.files, flusher, blocking, allocator, rules, removals, identity::formatVersion);
-        this.space = new SpaceWatch(path, flusher);
+        this.space = new SpaceWatch(this.files, path, flusher);
         this.names = new DirectorySync(this.files, path);
         this.newNames = new NewLogNames(names, flusher);
     }
@@ -147,6 +148,7 @@ public final class LogDirectory {
 
     private void recover(MetaProperties expected) throws IOException {
         boolean used = identity.check(expected);
+        space.open();
         counter = new DirectoryCounter(files, path, () -> identity.get().directoryId());
         stop = new StopNote(files, path);
         inventory = new LogInventory(files, path, removals);
@@ -164,7 +166,6 @@ public final class LogDirectory {
                     inventory.logs().size(),
                     e.getMessage());
         }
-        space.look(freeSpace());
     }
 
     /** What takes room on the disk. Tried again until there is some. */
@@ -306,11 +307,12 @@ public final class LogDirectory {
             noteFailure(failure());
             return;
         }
-        space.check(freeSpace(), minFreeBytes);
+        space.check(minFreeBytes, inventory.size(), journal != null);
         if (journal == null) {
             begin(identity.get());
             LOG.info("Log directory {} has free space again: opening its replicas", path);
         }
+        redo.setPaused(space.isLow());
         stop.noteRecovered();
         removals.tick();
     }
@@ -328,6 +330,11 @@ public final class LogDirectory {
     /** Whether no records should be appended that users can send again later. Does not block. */
     public boolean isShortOfSpace() {
         return space.isShort();
+    }
+
+    /** Whether half of {@link #upkeep}'s {@code minFreeBytes} is still free. Does not block. */
+    public boolean hasHalfOfReserve() {
+        return space.hasHalfOfReserve();
     }
 
     /** Whether so much waits to be written that leaders should slow their producers down. Does not block. */

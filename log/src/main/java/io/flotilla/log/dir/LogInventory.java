@@ -87,6 +87,10 @@ final class LogInventory {
         return List.copyOf(logs.values());
     }
 
+    int size() {
+        return logs.size();
+    }
+
     boolean contains(LogId id) {
         return id.equals(logs.get(id.directoryName()));
     }

@@ -55,6 +55,7 @@ public final class Flusher {
     /** Bytes that logs have yet to write. */
     private final AtomicLong queuedBytes = new AtomicLong();
 
+    private final AtomicLong writtenBytes = new AtomicLong();
     private final AtomicLong rounds = new AtomicLong();
     private final AtomicBoolean running = new AtomicBoolean();
     /** Somebody has waited for a round since the last one began. */
@@ -135,6 +136,9 @@ public final class Flusher {
 
     /** A log has so many bytes more to write; fewer if negative. */
     public void queued(long change) {
+        if (change < 0) {
+            writtenBytes.addAndGet(-change);
+        }
         queuedBytes.addAndGet(change);
     }
 
@@ -162,6 +166,11 @@ public final class Flusher {
     /** Bytes that the logs have yet to write. */
     public long queuedBytes() {
         return queuedBytes.get();
+    }
+
+    /** Bytes that have left the logs' queues since the directory opened. */
+    public long writtenBytes() {
+        return writtenBytes.get();
     }
 
     /** How many rounds have begun. */

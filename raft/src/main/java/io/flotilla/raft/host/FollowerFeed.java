@@ -33,8 +33,10 @@ final class FollowerFeed {
     private final GroupHost host;
     private final CopyQueue copies;
     private final LinkThrottle links;
+    private final FullFollowers full;
 
-    FollowerFeed(RaftGroup group, GroupStorage storage, Outbox outbox, GroupHost host) {
+    FollowerFeed(RaftGroup group, GroupStorage storage, Outbox outbox, GroupHost host, FullFollowers full) {
+        this.full = full;
         this.group = group;
         this.core = group.core();
         this.storage = storage;
@@ -124,7 +126,7 @@ final class FollowerFeed {
     }
 
     private void sendAppend(Replicate intent, long lastIndex, Purged purged, ByteBuf bytes) {
-        if (group.isClosed() || !core.isCurrent(intent)) {
+        if (group.isClosed() || !core.isCurrent(intent) || full.withholds(intent, bytes)) {
             bytes.release();
             return;
         }

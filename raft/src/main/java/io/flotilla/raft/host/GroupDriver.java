@@ -10,6 +10,7 @@ import io.flotilla.raft.core.Role;
 import io.flotilla.raft.core.SendSnapshot;
 import io.flotilla.raft.core.SoftState;
 import io.flotilla.raft.message.AppendRequest;
+import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.NodeSet;
@@ -35,6 +36,7 @@ final class GroupDriver {
 
     private final EntryBytes entries;
     private final FollowerPace pace;
+    private final FullFollowers full;
     private final FollowerFeed feed;
     private final SnapshotFeed snapshots;
     private final SnapshotIntake intake;
@@ -81,9 +83,14 @@ final class GroupDriver {
         this.witness = witness;
         this.pace = new FollowerPace(group, storage, host);
         this.entries = new EntryBytes(storage);
-        this.feed = new FollowerFeed(group, storage, outbox, host);
+        this.full = new FullFollowers(group, storage, listener, outbox);
+        this.feed = new FollowerFeed(group, storage, outbox, host, full);
         this.snapshots = new SnapshotFeed(group, storage, outbox, host.linkThrottle());
         this.intake = new SnapshotIntake(group, storage, listener, new IncomingSnapshot(host.allocator()));
+    }
+
+    FullFollowers fullFollowers() {
+        return full;
     }
 
     boolean isClosed() {
@@ -122,6 +129,7 @@ final class GroupDriver {
     void tick() {
         entries.tick();
         pace.tick();
+        full.tick();
     }
 
     void peerDown(int node) {
@@ -145,6 +153,7 @@ final class GroupDriver {
                 if (step instanceof AppendRequest request) {
                     append(from, pace.admit(request, payload.readableBytes()));
                 } else {
+                    full.receiving(from, step, payload);
                     core.step(from, step);
                 }
             });
@@ -191,6 +200,7 @@ final class GroupDriver {
     void close() {
         closed = true;
         pace.close();
+        full.reset();
         entries.dropProposed();
         snapshots.stop();
         intake.drop();
@@ -232,7 +242,11 @@ final class GroupDriver {
         reportReplication();
         // The answer that a commit still needs will wake the loop anyway.
         setAwaitsDisk(closed || !core.awaitsFollowers());
-        if (!closed && (core.needsTicks() || entries.isFlushOwed() || pace.needsTicks())) {
+        if (!closed
+                && (core.needsTicks()
+                        || entries.isFlushOwed()
+                        || pace.needsTicks()
+                        || !full.nodes().isEmpty())) {
             host.needsTicks(group);
         }
     }
@@ -261,8 +275,10 @@ final class GroupDriver {
             witness.roleChanged(ready.softState());
         }
         for (Envelope envelope : ready.messages()) {
-            if (pace.maySend(envelope.message())) {
-                outbox.add(envelope.to(), group.id(), envelope.message(), witness.payloadOf(envelope.message()));
+            RaftMessage message = envelope.message();
+            if (pace.maySend(message)) {
+                ByteBuf payload = message instanceof AppendResponse ? full.report() : witness.payloadOf(message);
+                outbox.add(envelope.to(), group.id(), message, payload);
             }
         }
         HardState state = ready.hardState();
@@ -316,6 +332,7 @@ final class GroupDriver {
         if (role != Role.FOLLOWER || state.leaderId() == RaftCore.NO_NODE) {
             pace.stopFollowing();
         }
+        full.reset();
         succession.roleChanged();
         snapshots.stop();
         listener.roleChanged(state.role(), state.leaderId(), state.term());

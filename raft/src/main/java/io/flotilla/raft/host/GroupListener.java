@@ -56,6 +56,9 @@ public interface GroupListener {
     /** The log is {@linkplain GroupStorage#continueFrom stale}. It refuses the leader's entries until an empty replica replaces it. */
     default void stale() {}
 
+    /** Passes the leader's {@link GroupStorage#committedLogStart} to a full follower, whose log may end before it. */
+    default void logStartCommitted(long logStart) {}
+
     /** A message of another node's was dropped because of what is in it. */
     void refused(int from, String reason);
 

@@ -52,6 +52,16 @@ public interface GroupStorage {
     /** The memory for received entries, which all groups on this disk share. */
     IntakeBudget intakeBudget();
 
+    /** Asked for every acknowledgement, so it must be cheap. */
+    default DiskSpace diskSpace() {
+        return DiskSpace.ENOUGH;
+    }
+
+    /** The position below which the group has agreed to delete its records, in the storage's own terms; 0 if none. */
+    default long committedLogStart() {
+        return 0;
+    }
+
     /** Whether the group commits without this replica's pending writes, so that the disk may serve others first. */
     default void setCatchingUp(boolean catchingUp) {}
 

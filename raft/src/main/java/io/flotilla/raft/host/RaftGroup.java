@@ -203,6 +203,16 @@ public final class RaftGroup {
         return count;
     }
 
+    /** The followers that have told this leader that they are short of space. */
+    public NodeSet fullFollowers() {
+        return driver.fullFollowers().nodes();
+    }
+
+    /** Whether commits use the reserve of {@link #fullFollowers}. The owner must then propose no records that can wait. */
+    public boolean needsFullFollowers() {
+        return driver.fullFollowers().areNeeded();
+    }
+
     /** The log is durable up to this index; must not be called for what has been truncated since. */
     public void appended(long index) {
         driver.appended(index);

@@ -30,6 +30,9 @@ import java.util.stream.IntStream;
 
 /** The brokers of a simulation, numbered from 1. */
 public final class SimCluster {
+    /** Each broker's {@code log.dir.min.free.bytes}. */
+    public static final long RESERVE_BYTES = 128 << 10;
+
     private final List<SimBroker> brokers = new ArrayList<>();
 
     private static final String DIRECTORY = "/data";
@@ -131,6 +134,7 @@ public final class SimCluster {
         properties.put("log.dirs", twoDirectories ? DIRECTORY + "," + SECOND_DIRECTORY : DIRECTORY);
         properties.put("default.replication.factor", "3");
         properties.put("auto.create.topics.enable", "false");
+        properties.put("log.dir.min.free.bytes", String.valueOf(RESERVE_BYTES));
         properties.put("log.segment.bytes", "16384");
         // A simulated disk shows at once what it has changed; a real one only what its system does not hold in memory.
         properties.put("log.recheck.interval.ms", "0");

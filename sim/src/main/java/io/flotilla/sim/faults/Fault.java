@@ -67,7 +67,9 @@ public enum Fault {
     /** A broker is in maintenance for a while. */
     MAINTENANCE(3_000),
     /** A broker is away for longer than tombstones last, and misses the cancellation and the repetition of a move. */
-    ABSENCE(600);
+    ABSENCE(600),
+    /** For a while, each disk has another small amount of free space, which the clients' records use up. */
+    UNEQUAL_DISKS(1_500);
 
     private final int meanMs;
 

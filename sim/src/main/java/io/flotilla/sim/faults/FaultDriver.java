@@ -88,6 +88,12 @@ public final class FaultDriver {
         }
     }
 
+    /** Has a kind of fault happen often, whether or not the seed drew it. Call before {@link #start}. */
+    public void force(Fault fault) {
+        means.put(fault, fault.meanMs() * SimWorld.MILLIS);
+        spreadsDamage &= !fault.losesData();
+    }
+
     public void start() {
         world.note("faults: " + means.keySet());
         for (SimBroker broker : cluster.all()) {
@@ -131,6 +137,7 @@ public final class FaultDriver {
             case HANGING_DISK -> withRunning(this::hangForAWhile);
             case DISK_FAILURE -> withLosing(broker -> failDisk(forgets(broker)));
             case FULL_DISK -> withRunning(this::fillDisk);
+            case UNEQUAL_DISKS -> shrinkDisks();
             case OPEN_FILES -> withRunning(this::openNothing);
             case BIT_FLIP -> cluster.broker(victim).disk().damage();
             case BAD_SECTOR ->
@@ -382,6 +389,18 @@ public final class FaultDriver {
         world.note("the disk of " + broker.name() + " is full");
         broker.disk().fill(random.nextLong(20_000));
         world.after((200 + random.nextLong(4_000)) * SimWorld.MILLIS, broker.disk()::makeRoom);
+    }
+
+    private void shrinkDisks() {
+        if (cluster.all().stream().anyMatch(broker -> broker.disk().isShort())) {
+            return;
+        }
+        for (SimBroker broker : cluster.all()) {
+            long bytes = 4_096L << random.nextInt(9);
+            world.note("the disk of " + broker.name() + " has " + bytes + " bytes beyond its reserve");
+            broker.disk().fill(SimCluster.RESERVE_BYTES + bytes);
+            steps.after(1_500 + random.nextLong(4_000), broker.disk()::makeRoom);
+        }
     }
 
     private void openNothing(SimBroker broker) {

@@ -32,8 +32,8 @@ public final class StorageProperties {
             .range(0, Long.MAX_VALUE)
             .byDefault("134217728")
             .doc(
-                    "With fewer bytes free on a log directory's disk, this broker refuses new records for the partitions it leads"
-                            + " there, with an error that makes producers try again. Reads, deletions and administration go on, and so"
+                    "The reserve of each log directory's disk. With fewer bytes free, its replicas take no new records. A partition"
+                            + " that needs them refuses records, with an error that makes producers try again. Reads, deletions and administration go on, and so"
                             + " does everything once there is space again.");
 
     public static final Property<Integer> MAX_OPEN_SEGMENTS = Property.integer("log.max.open.segments")

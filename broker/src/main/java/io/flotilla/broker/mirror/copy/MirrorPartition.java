@@ -318,12 +318,9 @@ final class MirrorPartition {
                     .problem(shown.problem())
                     .build();
         }
+        String shortage = replica.spaceShortage();
         return report.state((lag.sourceEnd() < 0 ? CopyState.STARTING : CopyState.COPYING).code())
-                .problem(
-                        replica.directory().isShortOfSpace()
-                                ? "The disk of broker " + replica.leaderId()
-                                        + " is short of space; the copy waits for more"
-                                : null)
+                .problem(shortage == null ? null : "The copy waits, because " + shortage)
                 .build();
     }
 }

@@ -1,0 +1,78 @@
+package io.flotilla.client.health;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.admin.ClusterState;
+import io.flotilla.client.admin.ClusterState.Broker;
+import io.flotilla.client.admin.ClusterState.Disk;
+import io.flotilla.client.admin.DiskForecast;
+import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.wire.message.ReplicaCodes;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The findings about log directories. */
+final class DiskChecks {
+    private static final double MIN_FREE_SHARE = 0.1;
+
+    private DiskChecks() {}
+
+    static Stream<Finding> disks(ClusterState cluster) {
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.disks().stream().flatMap(disk -> disk(broker, disk)));
+    }
+
+    static Stream<Finding> slowDisks(ClusterState cluster) {
+        return cluster.brokers().stream().flatMap(broker -> broker.disks().stream()
+                .filter(Disk::slow)
+                .map(disk -> new Finding(
+                        Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
+    }
+
+    private static String name(Broker broker, Disk disk) {
+        return "Log directory %s of broker %d".formatted(disk.path(), broker.id());
+    }
+
+    private static Stream<Finding> disk(Broker broker, Disk disk) {
+        String name = name(broker, disk);
+        if (disk.failed()) {
+            return Stream.of(new Finding(Kind.DISK_FAILED, name + " has failed"));
+        }
+        String free = "%s has %s of %s free"
+                .formatted(name, Amounts.bytes(disk.freeBytes()), Amounts.bytes(disk.totalBytes()));
+        DiskForecast forecast = disk.forecast();
+        String growing = forecast.growingTopics().isEmpty() ? "" : "; growing: " + forecast.growingTopics();
+        if (isFull(broker, disk)) {
+            return Stream.of(new Finding(Kind.DISK_FULL, free + " and refuses new records" + growing));
+        }
+        boolean runsOut = forecast.timeLeft().isPresent();
+        String message = free + (runsOut ? ", which lasts " + forecast.lasts() : "") + growing;
+        if (disk.freeBytes() >= 0 && disk.freeBytes() < disk.totalBytes() * MIN_FREE_SHARE) {
+            return Stream.of(new Finding(Kind.DISK_FILLING, message));
+        }
+        return runsOut && !growing.isEmpty() ? Stream.of(new Finding(Kind.DISK_FORECAST, message)) : Stream.empty();
+    }
+
+    private static boolean isFull(Broker broker, Disk disk) {
+        return fullReplicas(broker, disk).findAny().isPresent();
+    }
+
+    /** By broker, the names of the replicas that take no new records. */
+    static Map<Integer, Set<String>> fullReplicas(ClusterState cluster) {
+        return cluster.brokers().stream().collect(Collectors.toMap(Broker::id, DiskChecks::fullReplicas));
+    }
+
+    private static Set<String> fullReplicas(Broker broker) {
+        return broker.disks().stream()
+                .flatMap(disk -> fullReplicas(broker, disk))
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<String> fullReplicas(Broker broker, Disk disk) {
+        String refusal = ReplicaCodes.shortOfSpace(disk.path());
+        return broker.replicas().stream()
+                .filter(replica -> refusal.equals(replica.problem()))
+                .map(PartitionChecks::name);
+    }
+}
