@@ -18,6 +18,7 @@ tests:
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="0.1"}', values: 0+50x40}
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="1.0"}', values: 0+100x40}
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
+      - {series: 'flotilla_broker_unfit{job="flotilla",instance="b1",reason="clock_skew"}', values: 1+0x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
       - {series: 'flotilla_coordinator_takeover_shortfall_bytes{job="flotilla",instance="b1"}', values: 1+0x40}
@@ -51,6 +52,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCorruptionFound",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaFrequentElections",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSlowDisk",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b1",reason="clock_skew"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaConsumerLag",severity="warning",job="flotilla",group="billing",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTransactionStuck",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCoordinatorHeapFull",severity="warning",job="flotilla",instance="b1"}'}

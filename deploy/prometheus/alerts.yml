@@ -101,6 +101,14 @@ groups:
           summary: The 99th percentile of fdatasync is above 250 ms
           description: "Check the disk and its other users."
 
+      - alert: FlotillaClockSkew
+        expr: flotilla_broker_unfit{reason="clock_skew"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A broker's clock disagrees with its peers'
+          description: "Correct the clock, and check NTP."
+
       - alert: FlotillaConsumerLag
         expr: max by (job, group, topic) (flotilla_group_lag_seconds{group!~".*[.]flotilla-redrive"}) > 600
         for: 10m

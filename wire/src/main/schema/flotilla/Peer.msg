@@ -30,6 +30,10 @@ response
     directory   uuid
     run         int64
     count       int64
+  systemMs      int64 = -1 tag 30  # the answering broker's ClockReading; -1 from older releases
+  steadyMs      int64 tag 31
+  timeConfirmed bool  tag 32
+  storedMs      int64 tag 33
 
 # Opaque bytes, one-way: there is no response.
 api 32001 PeerFrame versions 0 flexible 0+

@@ -12,6 +12,7 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.core.PeerAddresses;
 import io.flotilla.broker.core.Readiness;
 import io.flotilla.broker.core.Registration;
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
@@ -102,14 +103,9 @@ public final class Broker {
     private boolean stopping;
     private boolean closing;
 
-    private Broker(
-            BrokerConfig config,
-            Environment environment,
-            BrokerParts parts,
-            OptionalComponents optional,
-            Runnable closeEnvironment) {
+    private Broker(BrokerConfig config, BrokerParts parts, OptionalComponents optional, Runnable closeEnvironment) {
         this.config = config;
-        this.environment = environment;
+        this.environment = parts.environment();
         this.parts = parts;
         this.loop = parts.metadataLoop();
         ControllerComponent controller = new ControllerComponent(parts);
@@ -215,7 +211,7 @@ public final class Broker {
         Broker broker = null;
         try {
             parts = BrokerParts.open(config, environment, metrics, rules);
-            broker = new Broker(config, environment, parts, optional, closeEnvironment);
+            broker = new Broker(config, parts, optional, closeEnvironment);
             broker.components.start();
             broker.join();
             return broker;
@@ -282,6 +278,9 @@ public final class Broker {
                             + " install that here too. The data of this broker is unharmed");
         } else if (readiness.isRegistered()) {
             registration.look();
+            if (!settling) {
+                apply(image()); // The logs may be waiting for the comparison of clocks.
+            }
         }
     }
 
@@ -307,7 +306,9 @@ public final class Broker {
         if (closing) {
             return;
         }
-        if (!settling && image.isRegistered(config.nodeId(), parts.incarnation())) {
+        if (!settling
+                && image.isRegistered(config.nodeId(), parts.incarnation())
+                && parts.clusterClock().join(() -> image().brokers().keySet())) {
             settling = true;
             parts.rollbacks()
                     .beforeLogsOpen()
@@ -397,6 +398,11 @@ public final class Broker {
     /** The cluster as this broker describes it to clients. Any thread. */
     public ClusterView view() {
         return parts.view();
+    }
+
+    /** The clock by which this broker stamps and expires state. */
+    public Clock clock() {
+        return environment.clock();
     }
 
     public Fitness fitness() {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.BrokerTestHooks;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.RealEnvironment;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code cluster health} and {@code partition explain} while three brokers run, but not all connections work. */
+/** {@code cluster health} and {@code partition explain} while three brokers run, but a connection or a clock is faulty. */
 class NetworkHealthTest extends CommandFixture {
     private static final List<Integer> IDS = List.of(1, 2, 3);
 
@@ -32,6 +33,7 @@ class NetworkHealthTest extends CommandFixture {
     private final List<RealEnvironment> environments = new ArrayList<>();
     private final List<FirewalledNetwork> networks = new ArrayList<>();
     private final List<Broker> brokers = new ArrayList<>();
+    private volatile long clockErrorMs;
 
     @BeforeEach
     void startCluster() throws Exception {
@@ -85,6 +87,29 @@ class NetworkHealthTest extends CommandFixture {
                 .doesNotContain("start broker");
     }
 
+    @Test
+    void aWrongClockIsNamedUntilItIsCorrected() {
+        clockErrorMs = TimeUnit.DAYS.toMillis(365);
+        awaitDegraded(2, "the clock of broker 1 is 365 days ahead of the majority's", "Correct the clock");
+
+        clockErrorMs = 0;
+        Await.until("the cluster is healthy", () -> run(2, "cluster health") == 0);
+    }
+
+    private Clock withError(Clock real) {
+        return new Clock() {
+            @Override
+            public long millis() {
+                return real.millis() + clockErrorMs;
+            }
+
+            @Override
+            public long nanoTime() {
+                return real.nanoTime();
+            }
+        };
+    }
+
     /** A finding of no leader would be critical. */
     private void awaitDegraded(int bootstrap, String... texts) {
         Await.until("broker " + bootstrap + " leads to " + List.of(texts), () -> {
@@ -119,7 +144,12 @@ class NetworkHealthTest extends CommandFixture {
         Environment real = environments.get(id - 1).environment();
         networks.add(new FirewalledNetwork(real.network()));
         Environment firewalled = new Environment(
-                real.clock(), real.scheduler(), networks.get(id - 1), real.files(), real.random(), real.allocator());
+                id == 1 ? withError(real.clock()) : real.clock(),
+                real.scheduler(),
+                networks.get(id - 1),
+                real.files(),
+                real.random(),
+                real.allocator());
         brokers.add(BrokerTestHooks.startWithModules(config, firewalled, metrics, false));
     }
 

@@ -10,6 +10,7 @@ import io.flotilla.sim.cluster.SlowHardware;
 import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.faults.FaultDriver;
 import io.flotilla.sim.faults.UnhealedFault;
+import io.flotilla.sim.faults.WrongClock;
 import io.flotilla.sim.oracles.Oracle;
 import io.flotilla.sim.oracles.QueueOracle;
 import io.flotilla.sim.workloads.AdminWorkload;
@@ -217,6 +218,9 @@ final class Simulation {
                 : Optional.empty();
         unhealed.ifPresent(fault -> faults.keepThreeVoters());
         faults.start();
+        if (options.faults().contains(Fault.CLOCK) && WrongClock.strikesIn(options.seed())) {
+            WrongClock.plan(world, cluster, options.seconds());
+        }
         world.runFor(options.seconds());
         world.runUntil(faults::mayHeal, PATIENCE_SECONDS, () -> "an absence does not end");
         faults.heal();

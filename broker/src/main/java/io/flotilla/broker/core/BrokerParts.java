@@ -1,5 +1,6 @@
 package io.flotilla.broker.core;
 
+import io.flotilla.broker.clock.ClusterClock;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.TopicConfig;
@@ -79,6 +80,7 @@ public final class BrokerParts {
 
     private final BrokerConfig config;
     private final Environment environment;
+    private final ClusterClock clock;
     private final Metrics metrics;
     private final Rules rules;
     private final Health health = new Health();
@@ -110,8 +112,11 @@ public final class BrokerParts {
     private volatile String clusterId;
 
     /** @throws IOException when a log directory cannot be used; the message says which and why */
-    public static BrokerParts open(BrokerConfig config, Environment environment, Metrics metrics, Rules rules)
+    public static BrokerParts open(BrokerConfig config, Environment machine, Metrics metrics, Rules rules)
             throws IOException {
+        ClusterClock clock = new ClusterClock(
+                machine.clock(), config.nodeId(), config.voters().keySet());
+        Environment environment = rules.serving().usesClusterTime() ? machine.withClock(clock) : machine;
         LogDirectories directories = LogDirectories.open(config.logDirs(), config.nodeId(), environment, rules.log());
         try {
             directories.opened().forEach(directory -> {
@@ -119,7 +124,7 @@ public final class BrokerParts {
                 directory.setRedoBytes(config.get(StorageProperties.REDO_BYTES));
                 directory.setMaxOpenSegments(maxOpenSegments(config, directory));
             });
-            return new BrokerParts(config, environment, metrics, rules, directories);
+            return new BrokerParts(config, environment, clock, metrics, rules, directories);
         } catch (RuntimeException e) {
             directories.close();
             throw e;
@@ -145,9 +150,15 @@ public final class BrokerParts {
     }
 
     private BrokerParts(
-            BrokerConfig config, Environment environment, Metrics metrics, Rules rules, LogDirectories directories) {
+            BrokerConfig config,
+            Environment environment,
+            ClusterClock clock,
+            Metrics metrics,
+            Rules rules,
+            LogDirectories directories) {
         this.config = config;
         this.environment = environment;
+        this.clock = clock;
         this.metrics = metrics;
         this.rules = rules;
         metrics.memory.follow(environment.memory().pools());
@@ -160,7 +171,7 @@ public final class BrokerParts {
                 new DirectoryCounters(directories, incarnation, environment.clock(), this::rollbacks, () -> peerLinks()
                         .publishStamps());
         PeerIdentity identity = new PeerIdentity(
-                nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion, counters);
+                nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion, counters, clock);
         this.peers = new PeerLinks(identity, environment, metrics);
         this.shards = new Shards(
                 nodeId,
@@ -317,9 +328,21 @@ public final class BrokerParts {
         return metadataBirth
                 .members()
                 .thenComposeAsync(
-                        members ->
-                                replicas.openMetadata(members, metadataConfig).thenApply(rollbacks::metadataOpened),
+                        members -> replicas.openMetadata(members, metadataConfig)
+                                .thenApply(rollbacks::metadataOpened)
+                                .thenApply(this::readStoredTime),
                         loop);
+    }
+
+    /** A sole voter's timestamps prove nothing: it writes them before it has compared its clock. */
+    private Replica readStoredTime(Replica metadataLog) {
+        if (metadataLog.group().voterCount() > 1) {
+            metadataLog.log().segments().stream()
+                    .filter(segment -> segment.nextOffset() > segment.baseOffset())
+                    .reduce((older, newer) -> newer)
+                    .ifPresent(segment -> clock.setStoredMs(segment.newestMs()));
+        }
+        return metadataLog;
     }
 
     /** The cluster has told its id: the log directories belong to it from now on. */
@@ -349,6 +372,10 @@ public final class BrokerParts {
 
     public Environment environment() {
         return environment;
+    }
+
+    public ClusterClock clusterClock() {
+        return clock;
     }
 
     public List<InternalTopic> internalTopics() {

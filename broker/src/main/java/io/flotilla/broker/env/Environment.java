@@ -50,4 +50,8 @@ public record Environment(
     public Environment(Clock clock, Scheduler scheduler, Network network, FileSystem files, RandomSource random) {
         this(clock, scheduler, network, files, random, PooledByteBufAllocator.DEFAULT);
     }
+
+    public Environment withClock(Clock other) {
+        return new Environment(other, scheduler, network, files, random, allocator, objectStore, memory);
+    }
 }

@@ -44,8 +44,9 @@ public final class FitnessComponent implements Component {
         PeerDisks disks = new PeerDisks(parts.peers());
         FitnessCheck links = FitnessMonitor.linkCheck(
                 fitness, () -> parts.metadata().image().isRegistered(nodeId, parts.incarnation()));
+        FitnessCheck clock = FitnessMonitor.clockCheck(parts.clusterClock());
         FitnessMonitor monitor = new FitnessMonitor(
-                fitness, List.of(new DiskCheck(parts.directories()::working, fitness, disks), links), loop);
+                fitness, List.of(new DiskCheck(parts.directories()::working, fitness, disks), links, clock), loop);
         this.exchange = new StatusExchange(
                 fitness,
                 parts.peerLinks(),
@@ -65,6 +66,9 @@ public final class FitnessComponent implements Component {
                 loop, INTERVAL_MS, () -> monitor.update().thenCompose(updated -> relief.run()));
         this.polls = PeriodicTask.everyAsync(
                 loop, INTERVAL_MS, () -> parts.shards().interruptions().thenAcceptAsync(this::poll, loop));
+        parts.metrics()
+                .gauge("flotilla_clock_skew_seconds", "How far an ignored system clock is ahead of the cluster's time")
+                .follow(() -> parts.clusterClock().skewMs() / 1_000);
         parts.metrics()
                 .labelledGauge(
                         "flotilla_broker_unfit",

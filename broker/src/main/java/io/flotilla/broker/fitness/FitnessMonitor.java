@@ -1,5 +1,6 @@
 package io.flotilla.broker.fitness;
 
+import io.flotilla.broker.clock.ClusterClock;
 import io.flotilla.broker.env.EventLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,12 @@ public final class FitnessMonitor {
     /** The check of the links. It waits until the broker has joined the cluster, because a starting broker has no links yet. */
     public static FitnessCheck linkCheck(Fitness fitness, BooleanSupplier hasJoined) {
         return () -> CompletableFuture.completedFuture(hasJoined.getAsBoolean() ? fitness.linkProblems() : List.of());
+    }
+
+    public static FitnessCheck clockCheck(ClusterClock clock) {
+        return () -> CompletableFuture.completedFuture(
+                clock.problem().map(detail -> Problem.of(Reason.CLOCK_SKEW, detail)).stream()
+                        .toList());
     }
 
     /** Call about once a second. Completes on the loop. */

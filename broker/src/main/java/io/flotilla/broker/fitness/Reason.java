@@ -14,7 +14,9 @@ public enum Reason {
     /** The broker has no link with a peer that is alive. */
     BROKEN_LINK,
     /** A link keeps stalling. */
-    LOSSY_LINK;
+    LOSSY_LINK,
+    /** The system clock disagrees with the other brokers'. */
+    CLOCK_SKEW;
 
     /** The name in lower case, such as {@code disk_full}. */
     public String label() {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.peer;
 
+import io.flotilla.broker.clock.ClusterClock;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
  * @param highestFormat the highest format version that this broker reads
  * @param clusterFormat the cluster's format version as far as this broker knows it; called from any thread
  * @param stamps shows that this broker's log directories have not been rolled back
+ * @param clock each handshake compares it with the peer's
  */
 public record PeerIdentity(
         int nodeId,
@@ -19,4 +21,5 @@ public record PeerIdentity(
         Supplier<String> clusterId,
         int highestFormat,
         IntSupplier clusterFormat,
-        StampExchange stamps) {}
+        StampExchange stamps,
+        ClusterClock clock) {}

@@ -1,5 +1,6 @@
 package io.flotilla.broker.peer;
 
+import io.flotilla.broker.clock.ClockReading;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -271,18 +272,19 @@ final class PeerLink implements ConnectionHandler {
 
     private void greet() {
         Connection greeted = connection;
+        long askedNanos = identity.clock().nanoTime();
         PeerHelloRequest hello = dialer.hello(login)
                 .stamps(lanes == null ? List.of() : dialer.stamps())
                 .build();
         calls.<PeerHelloResponse>start(() -> greeted, ApiKey.PEER_HELLO, (short) 0, hello, PeerReception.SILENCE_MS)
                 .whenComplete((answer, failure) -> {
                     if (connection == greeted && !laneBroke && !stopped) {
-                        greetingEnded(answer, failure);
+                        greetingEnded(answer, failure, askedNanos);
                     }
                 });
     }
 
-    private void greetingEnded(PeerHelloResponse answer, Throwable failure) {
+    private void greetingEnded(PeerHelloResponse answer, Throwable failure, long askedNanos) {
         if (failure != null) {
             complain("Closing the link to " + name + ": no answer to the handshake");
             connection.close();
@@ -308,6 +310,7 @@ final class PeerLink implements ConnectionHandler {
             connection.close();
         } else {
             peerFormat = answer.highestFormat();
+            compareClocks(answer, askedNanos);
             cancelTimer();
             timer = loop.schedule(this::greet, GREETING_MS);
             if (lanes == null) {
@@ -315,6 +318,14 @@ final class PeerLink implements ConnectionHandler {
                 lanes = new PeerLanes(dialer, loop, connection, this::established, this::laneEnded);
                 lanes.open(answer);
             }
+        }
+    }
+
+    private void compareClocks(PeerHelloResponse answer, long askedNanos) {
+        if (answer.systemMs() != -1) {
+            var reading =
+                    new ClockReading(answer.systemMs(), answer.steadyMs(), answer.timeConfirmed(), answer.storedMs());
+            identity.clock().compare(nodeId, reading, askedNanos);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.flotilla.broker.peer;
 
+import io.flotilla.broker.clock.ClockReading;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.log.counter.DirectoryStamp;
@@ -184,6 +185,11 @@ final class PeerReception {
             answer.errorCode(rejected.error().code()).errorMessage(rejected.message());
         } else if (verdict instanceof Accepted accepted) {
             answer.session(accepted.guest().session);
+            ClockReading time = identity.clock().reading();
+            answer.systemMs(time.systemMs())
+                    .steadyMs(time.steadyMs())
+                    .timeConfirmed(time.confirmed())
+                    .storedMs(time.storedMs());
             answer.stamps(identity.stamps().stampsOf(accepted.guest().nodeId).stream()
                     .map(stamp -> new PeerHelloResponse.Stamp(stamp.directory(), stamp.run(), stamp.count()))
                     .toList());

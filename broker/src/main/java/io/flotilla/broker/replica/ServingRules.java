@@ -62,6 +62,11 @@ public class ServingRules {
         return true;
     }
 
+    /** A broker ignores a system clock that disagrees with the cluster's time. */
+    public boolean usesClusterTime() {
+        return true;
+    }
+
     /** Where share partitions write: an acknowledgement is answered once this store has committed it. */
     public ShareStateStore shareStore(ShareStateStore store) {
         return store;

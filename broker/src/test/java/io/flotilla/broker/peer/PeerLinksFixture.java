@@ -1,5 +1,6 @@
 package io.flotilla.broker.peer;
 
+import io.flotilla.broker.clock.ClusterClock;
 import io.flotilla.broker.coordinator.OneLoop;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Closed;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -77,7 +79,13 @@ abstract class PeerLinksFixture {
         Broker(int nodeId, long incarnation, int highestFormat) {
             this.nodeId = nodeId;
             PeerIdentity identity = new PeerIdentity(
-                    nodeId, incarnation, () -> clusterId, highestFormat, () -> clusterFormat, new NoStamps());
+                    nodeId,
+                    incarnation,
+                    () -> clusterId,
+                    highestFormat,
+                    () -> clusterFormat,
+                    new NoStamps(),
+                    new ClusterClock(environment().clock(), nodeId, Set.of()));
             this.links = new PeerLinks(identity, environment(), new Metrics());
             links.listen(this);
             brokers.add(this);

@@ -2,6 +2,7 @@ package io.flotilla.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.clock.ClusterClock;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -22,6 +23,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,7 +62,14 @@ class PeerLinksOverSocketsTest {
             network = new NettyNetwork(scheduler, NetworkLimits.DEFAULT, metrics);
             Environment environment = new Environment(new SystemClock(), scheduler, network, null, new SystemRandom());
             links = new PeerLinks(
-                    new PeerIdentity(nodeId, nodeId * 11L, () -> null, 1, () -> 1, new NoStamps()),
+                    new PeerIdentity(
+                            nodeId,
+                            nodeId * 11L,
+                            () -> null,
+                            1,
+                            () -> 1,
+                            new NoStamps(),
+                            new ClusterClock(environment.clock(), nodeId, Set.of())),
                     environment,
                     metrics);
             links.listen(this);

@@ -47,7 +47,7 @@ final class BrokerChecks {
                                 "Broker %d waits before it leads again. Its last problem: %s"
                                         .formatted(broker.id(), problem.detail()))
                         : new Finding(
-                                Kind.BROKER_UNFIT,
+                                problem.reason().equals("clock_skew") ? Kind.CLOCK_SKEW : Kind.BROKER_UNFIT,
                                 "Broker %d is unfit to lead: %s".formatted(broker.id(), problem.detail()))));
     }
 

@@ -38,6 +38,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         LINK_BROKEN(Severity.WARNING, Kind.CHECK_NETWORK),
         BROKER_UNFIT(
                 Severity.WARNING, "Fit brokers lead in its place where they can; see docs/operate/troubleshooting.md."),
+        CLOCK_SKEW(Severity.WARNING, "Correct the clock, and check NTP on all brokers. No restart is needed."),
         UNDER_REPLICATED(Severity.WARNING, Kind.EXPLAIN),
         REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
         DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/operate/recovery.md."),

@@ -36,6 +36,9 @@ public final class Oracle {
     /** A follower joins the in-sync replicas with what was committed a second before; clocks drift a little. */
     private static final long MAX_JOIN_LAG = 1_200 * SimWorld.MILLIS;
 
+    /** Above the sum of the small jumps that all clocks make, and below the errors that only one machine has. */
+    private static final long MAX_CLOCK_ERROR_MS = 3_600_000;
+
     private final SimWorld world;
     private final Map<PartitionId, Truth> truths = new HashMap<>();
     private final Map<String, Truth> newest = new HashMap<>();
@@ -298,9 +301,22 @@ public final class Oracle {
         before.committed = now;
         if (replica.group().core().role() == Role.LEADER && !replica.isFailed()) {
             checkDurable(machine, replica, now);
+            checkClock(machine, replica);
             promises.committed(machine, replica, now);
         }
         truth.highWatermark = Math.max(truth.highWatermark, log.offsetAfter(now));
+    }
+
+    /** Deletions and timestamps take effect by commits. The metadata log must commit before a broker can know its peers. */
+    private void checkClock(SimBroker machine, Replica leader) {
+        if (machine.isRunning()
+                && !leader.id().equals(PartitionId.METADATA)
+                && machine.broker().replicas().get(leader.id()) == leader) {
+            long errorMs = machine.broker().clock().millis() - machine.process().trueMillis();
+            if (Math.abs(errorMs) > MAX_CLOCK_ERROR_MS) {
+                world.fail(where(machine, leader) + " leads by a clock that is off by " + errorMs + " ms", null);
+            }
+        }
     }
 
     /** What a leader commits is on the disks of a majority, by the members in force now or at that index. */

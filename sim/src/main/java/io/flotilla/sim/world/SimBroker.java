@@ -39,6 +39,7 @@ public final class SimBroker {
     private int shortagesBefore;
 
     private long diskDelay = 100_000;
+    private long clockErrorMs;
     private Runnable observer = () -> {};
     private BooleanSupplier decommissioned = () -> false;
     private Runnable afterDecommission = () -> {};
@@ -149,6 +150,15 @@ public final class SimBroker {
         diskDelay = nanos;
     }
 
+    /** Sets how far the machine's clock is ahead, for this process and later ones. */
+    public void setClockError(long millis) {
+        world.note("the clock of " + name() + " is off by " + millis + " ms");
+        if (process != null) {
+            process.jump(millis - clockErrorMs);
+        }
+        clockErrorMs = millis;
+    }
+
     /** The process may stop by itself while {@code isDecommissioned} holds; {@code then} runs when it has. */
     public void onDecommission(BooleanSupplier isDecommissioned, Runnable then) {
         decommissioned = isDecommissioned;
@@ -181,6 +191,7 @@ public final class SimBroker {
         }
         SimProcess started = new SimProcess(name(), world, loops);
         process = started;
+        started.jump(clockErrorMs);
         started.setUsualDiskDelay(diskDelay);
         started.suspendTasksIf(disk::syncsTakeTime);
         started.observe(observer);

@@ -207,7 +207,12 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
 
     @Override
     public long millis() {
-        return EPOCH_MS + world.now() / SimWorld.MILLIS + wallOffsetMs;
+        return trueMillis() + wallOffsetMs;
+    }
+
+    /** What a correct clock shows. */
+    public long trueMillis() {
+        return EPOCH_MS + world.now() / SimWorld.MILLIS;
     }
 
     // ---- threads

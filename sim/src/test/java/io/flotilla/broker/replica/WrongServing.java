@@ -44,6 +44,13 @@ public final class WrongServing {
         }
     };
 
+    public static final ServingRules SYSTEM_CLOCK_TRUSTED = new ServingRules() {
+        @Override
+        public boolean usesClusterTime() {
+            return false;
+        }
+    };
+
     public static final ServingRules RESIGNATION_NOT_ANNOUNCED = new ServingRules() {
         @Override
         boolean announces(boolean leads) {

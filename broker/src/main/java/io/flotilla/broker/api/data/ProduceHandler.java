@@ -30,6 +30,7 @@ import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.record.BatchCheck;
+import io.flotilla.wire.record.BatchFault;
 import io.flotilla.wire.record.BatchValidator;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.InvalidBatchException;
@@ -232,6 +233,14 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         BatchValidator validator = VALIDATORS.get();
         BatchCheck check =
                 validator.validate(records, replica.limits(), clock.millis(), schemas == null ? null : schemas.probe());
+        if (check instanceof BatchCheck.Rejected first
+                && first.fault() == BatchFault.INVALID_TIMESTAMP
+                && clock.skewMs() != 0) {
+            // The system clock may be right, as when a laptop has just woken up. The probe has already seen every
+            // record.
+            BatchCheck second = validator.validate(records, replica.limits(), clock.millis() + clock.skewMs());
+            check = second instanceof BatchCheck.Rejected ? first : second;
+        }
         if (check instanceof BatchCheck.Rejected rejected) {
             return ProduceResult.rejected(rejected);
         }

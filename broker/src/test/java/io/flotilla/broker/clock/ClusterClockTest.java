@@ -1,0 +1,168 @@
+package io.flotilla.broker.clock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.env.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClusterClockTest {
+    private static final long YEAR_MS = 365 * 86_400_000L;
+    private static final long START_MS = 1_800_000_000_000L;
+
+    private final Map<Integer, ClusterClock> running = new TreeMap<>();
+    private final long[] errorMs = new long[6];
+    private Set<Integer> brokers = Set.of(1, 2, 3);
+    private long nowMs = START_MS;
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR_MS, -YEAR_MS, 11_000})
+    void noCallerSeesAJump(long jumpMs) {
+        start(1, 2, 3);
+        errorMs[1] = jumpMs;
+        assertAllRead(nowMs);
+        run(60);
+        assertAllRead(nowMs);
+        assertThat(blamed()).containsExactly(1);
+
+        errorMs[1] = 0;
+        assertAllRead(nowMs);
+        assertThat(blamed()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR_MS, -YEAR_MS})
+    void twoBrokersKeepTheTimeThroughAJumpAndBothRestarts(long jumpMs) {
+        start(1, 2);
+        errorMs[1] = jumpMs;
+        for (int id : List.of(1, 2)) {
+            run(60);
+            start(id);
+            assertAllRead(nowMs);
+            assertThat(blamed()).containsExactly(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR_MS, -YEAR_MS})
+    void aColdStartWithoutMajorityTakesTheEarliestPossibleTime(long wrongMs) {
+        errorMs[1] = wrongMs;
+        start(1, 2);
+        running.get(2).setStoredMs(START_MS);
+        assertThat(running.get(1).join(() -> brokers)).isFalse();
+        run(3);
+        assertThat(running.get(1).join(() -> brokers)).isTrue();
+        assertAllRead(nowMs);
+    }
+
+    @Test
+    void aBrokerWhosePeersTellNoTimeIsFitUntilItsClockJumps() {
+        start(1);
+        run(60);
+        assertThat(blamed()).isEmpty();
+        errorMs[1] = YEAR_MS;
+        assertAllRead(nowMs);
+    }
+
+    @Test
+    void aMinorityThatJumpsTogetherKeepsTheTime() {
+        brokers = Set.of(1, 2, 3, 4, 5);
+        start(1, 2, 3, 4, 5);
+        running.keySet().retainAll(Set.of(1, 2));
+        errorMs[1] = YEAR_MS;
+        errorMs[2] = YEAR_MS;
+        run(60);
+        assertAllRead(nowMs);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {100, -100})
+    void aDriftingClockIsIgnoredUntilItIsWellWithinTheLimit(long stepMs) {
+        start(1, 2, 3);
+        drift(stepMs, 101);
+        assertAllRead(nowMs);
+        drift(-stepMs, 10);
+        assertThat(blamed()).containsExactly(1);
+        drift(-stepMs, 50);
+        assertThat(blamed()).isEmpty();
+    }
+
+    @Test
+    void twoBrokersThatDriftApartBothReportIt() {
+        start(1, 2);
+        drift(100, 150);
+        assertThat(blamed()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aSingleBrokerFollowsItsClockAtOnce() {
+        brokers = Set.of(1);
+        start(1);
+        errorMs[1] = YEAR_MS;
+        assertAllRead(nowMs + YEAR_MS);
+    }
+
+    @Test
+    void aLateAnswerIsNoReading() {
+        start(1, 2, 3);
+        ClusterClock paused = running.get(1);
+        long askedNanos = paused.nanoTime();
+        ClockReading answer = running.get(2).reading();
+        nowMs += 15_000;
+        paused.compare(2, answer.after(-5_000), askedNanos);
+        paused.compare(3, answer.after(-5_000), askedNanos);
+        assertAllRead(nowMs);
+    }
+
+    private void start(int... ids) {
+        for (int id : ids) {
+            Clock system = new Clock() {
+                @Override
+                public long millis() {
+                    return nowMs + errorMs[id];
+                }
+
+                @Override
+                public long nanoTime() {
+                    return (nowMs - START_MS - id * 77_000L) * 1_000_000;
+                }
+            };
+            running.put(id, new ClusterClock(system, id, brokers));
+            running.get(id).join(() -> brokers);
+        }
+        run(1);
+    }
+
+    private void drift(long stepMs, int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            errorMs[1] += stepMs;
+            run(1);
+        }
+    }
+
+    private void run(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nowMs += 1_000;
+            running.forEach((id, clock) -> running.forEach((peer, other) -> {
+                if (!peer.equals(id)) {
+                    clock.compare(peer, other.reading(), clock.nanoTime());
+                }
+            }));
+        }
+    }
+
+    private void assertAllRead(long expectedMs) {
+        assertThat(running.values()).extracting(ClusterClock::millis).containsOnly(expectedMs);
+    }
+
+    private List<Integer> blamed() {
+        return running.keySet().stream()
+                .filter(id -> running.get(id).problem().isPresent())
+                .toList();
+    }
+}
