@@ -218,7 +218,8 @@ final class Simulation {
                 : Optional.empty();
         unhealed.ifPresent(fault -> faults.keepThreeVoters());
         faults.start();
-        if (options.faults().contains(Fault.CLOCK) && WrongClock.strikesIn(options.seed())) {
+        if (options.faults().contains(Fault.CLOCK)
+                && (options.always().contains(Fault.CLOCK) || WrongClock.strikesIn(options.seed()))) {
             WrongClock.plan(world, cluster, options.seconds());
         }
         world.runFor(options.seconds());
