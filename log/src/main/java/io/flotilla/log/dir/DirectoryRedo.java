@@ -60,7 +60,7 @@ final class DirectoryRedo {
         try {
             RedoReplay.Result result = found.run(syncing, lastStop);
             newestLap = result.newestLap();
-            if (lastStop.mayHaveLostSectors() && result.segments() > 0) {
+            if (lastStop.mayHaveLostSectors() && result.segments() > 0 && !result.damaged()) {
                 LOG.info("Restored the ends of {} segments in {} from the redo journal", result.segments(), path);
             }
             return result;
