@@ -40,6 +40,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 30m
         exp_samples:
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClusterDown",severity="critical",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsOffline",severity="critical",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaNoMetadataLeader",severity="critical",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsUnderMinimum",severity="critical",job="flotilla"}'}
@@ -125,4 +126,20 @@ tests:
         eval_time: 30m
         exp_samples:
           - {value: 1, labels: '{job="flotilla/pending"}'}
+          - {value: 2, labels: '{job="flotilla/gone"}'}
+
+  - name: a cluster is down when all its targets fail or vanish, whatever its job is called
+    interval: 1m
+    input_series:
+      - {series: 'up{job="flotilla/one-left",instance="b1"}', values: 1+0x20}
+      - {series: 'up{job="flotilla/one-left",instance="b2"}', values: 0+0x20}
+      - {series: 'up{job="flotilla/gone",instance="b1"}', values: 1+0x10 stale}
+      - {series: 'up{job="kafka",instance="b1"}', values: 1+0x10 0+0x9}
+      - {series: 'flotilla_brokers_registered{job="kafka",instance="b1"}', values: 1+0x10 stale}
+      - {series: 'up{job="other",instance="b1"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertstate="firing",severity="critical"})
+        eval_time: 13m
+        exp_samples:
           - {value: 1, labels: '{job="flotilla/gone"}'}
+          - {value: 1, labels: '{job="kafka"}'}

@@ -2,6 +2,17 @@
 groups:
   - name: flotilla
     rules:
+      - alert: FlotillaClusterDown
+        # The other critical alerts need a broker that reports. Pods that are gone have no `up`, so a job is remembered for a day.
+        expr: |
+          group by (job) (last_over_time(up{job=~"flotilla.*"}[1d]) or last_over_time(flotilla_brokers_registered[1d]))
+          unless on (job) up == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: No broker answers scrapes
+          description: "Start the brokers, or read their logs. If they run, check the network from Prometheus."
+
       - alert: FlotillaPartitionsOffline
         expr: max by (job) (flotilla_partitions_offline) > 0
         for: 1m

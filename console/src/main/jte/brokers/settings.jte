@@ -1,3 +1,4 @@
+@import io.flotilla.broker.config.SettingScope
 @import io.flotilla.client.admin.BrokerConfigs
 @import io.flotilla.console.brokers.BrokerSettingsPages
 @import io.flotilla.console.web.*
@@ -23,7 +24,7 @@
               <td class="wrap mono">${setting.name()}</td>
               <td class="wrap mono whole">@if(setting.secret())<span class="badge">hidden</span>@else${setting.value() == null ? "–" : setting.value()}@endif</td>
               <td data-label="Source"><span class="badge ${setting.source() == BrokerConfigs.Source.DEFAULT ? "" : "info"}">${BrokerSettingsPages.label(setting.source())}</span></td>
-              <td data-label="A change needs" class="muted">${setting.changeable() ? "no restart" : "a restart"}</td>
+              <td data-label="A change needs" class="muted">${setting.changeable() && SettingScope.BROKER.takesEffect(setting.name()) ? "no restart" : "a restart"}</td>
             </tr>
           @endfor
           </tbody>

@@ -5,6 +5,18 @@ request
 response
   errorCode      int16
   defaultReplicationFactor int32   # default.replication.factor
+  certificates   []Certificate   # for each TLS listener, the first to expire among its chains and their authorities
+    listener     string
+    betweenBrokers bool      # links between brokers use this listener
+    subject      string
+    expiryMs     int64       # since the epoch
+    remainingMs  int64       # by the broker's clock; negative once it has expired
+    reloadFailure string     # why the listener's files are unusable now; empty if they load
+  connections    int32       # those that count toward max.connections
+  maxConnections int32
+  maxPerHost     int32       # max.connections.per.ip
+  busiestHost    string      # the IP address with the most connections; empty if unknown
+  fromBusiestHost int32
   problems       []Problem   # why it is unfit to lead; empty if it is fit
     reason       string      # such as disk_full; later releases add more
     detail       string      # a clause without a full stop

@@ -127,7 +127,7 @@ public final class Broker {
         all.add(new MemoryComponent(parts));
         all.add(parts.authorization());
         all.add(new LogDirComponent(parts));
-        all.add(new ReplicaComponent(parts));
+        all.add(new ReplicaComponent(parts, listener));
         all.add(new InSyncComponent(parts));
         all.add(controller);
         all.add(authentication);

@@ -53,7 +53,7 @@ final class ConsoleFixture implements AutoCloseable {
         }
         if (secure) {
             CertificateAuthority authority = CertificateAuthority.create("CN=Test CA");
-            String key = authority.issue("CN=node", List.of("127.0.0.1"), 1).pem();
+            String key = authority.issue("CN=node", List.of("127.0.0.1"), 30).pem();
             properties.put(
                     "ssl.keystore.location",
                     Files.writeString(dir.resolve("node.pem"), key).toString());

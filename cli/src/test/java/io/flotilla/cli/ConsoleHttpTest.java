@@ -73,6 +73,8 @@ class ConsoleHttpTest {
         awaitPage("/topics/orders/settings", "259200000");
         visitor.submit("/topics/orders/settings", "name=retention.ms&reset=yes");
         awaitPage("/topics/orders/settings", "7 days");
+        var ignored = visitor.submit("/topics/orders/settings", "name=preallocate&value=true");
+        awaitPage(ignored.headers().firstValue("location").orElseThrow(), "preallocate has no effect");
 
         try (KafkaClient client =
                 KafkaClient.connect("127.0.0.1:" + fixture.broker().address().getPort(), 30_000)) {

@@ -38,7 +38,7 @@ class SecurityCommandsTest extends CommandFixture {
     @BeforeEach
     void startBroker() throws Exception {
         CertificateAuthority authority = CertificateAuthority.create("CN=Test CA");
-        identity = authority.issue("CN=node", List.of("127.0.0.1"), 1);
+        identity = authority.issue("CN=node", List.of("127.0.0.1"), 30);
         Files.writeString(dir.resolve("ca.pem"), authority.pem());
         Files.writeString(dir.resolve("node.pem"), identity.pem());
         saslSsl = freeAddress();

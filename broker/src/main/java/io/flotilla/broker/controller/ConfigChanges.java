@@ -166,7 +166,7 @@ final class ConfigChanges {
             NewSettings added = new NewSettings(resource, before, after);
             added.requireReadable(state.features);
             if (!validateOnly) {
-                added.warnOfIgnored(rules);
+                added.warnOfIgnored();
                 added.warnOfUnknownRacks(state.brokers.values());
             }
             addDifference(resource, before, after);

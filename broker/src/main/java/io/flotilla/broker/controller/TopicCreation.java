@@ -152,7 +152,7 @@ final class TopicCreation {
             add(topic.name(), id, replicas, configs);
             records.addAll(Pins.pin(state, id, 0, topic.assignments().size()));
             if (!validateOnly) {
-                settings.warnOfIgnored(rules);
+                settings.warnOfIgnored();
                 settings.warnOfUnknownRacks(state.brokers.values());
                 EvenFactorPolicy.warnOfTwo(
                         "Topic " + topic.name(), replicas.get(0).size());

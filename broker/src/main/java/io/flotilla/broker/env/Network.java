@@ -39,6 +39,13 @@ public interface Network {
         throw new UnsupportedOperationException("this network has no TLS");
     }
 
+    /** Changes {@code max.connections} and {@code max.connections.per.ip}. Open connections stay open. */
+    default void limitConnections(int max, int maxPerHost) {}
+
+    default ConnectionUsage connectionUsage() {
+        return ConnectionUsage.UNLIMITED;
+    }
+
     /** A bound address that accepts connections until closed. */
     interface Listener {
         /** The address actually bound (a requested port 0 is resolved). */

@@ -2,12 +2,16 @@ package io.flotilla.broker.features;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.config.listeners.Listeners;
 import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.env.TlsContext;
 import io.flotilla.broker.net.tls.ListenerTls;
+import io.flotilla.broker.net.tls.TlsEngines;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse.Certificate;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -59,6 +63,24 @@ final class ListenerCertificates {
                 .mapToLong(tls -> tls.engines().expiry().getEpochSecond())
                 .min()
                 .orElse(0);
+    }
+
+    List<Certificate> describe() {
+        return byListener.entrySet().stream().map(listener -> describe(listener.getKey(), listener.getValue())).toList();
+    }
+
+    private Certificate describe(String listener, ListenerTls tls) {
+        Listeners listeners = config.listeners();
+        TlsEngines engines = tls.engines();
+        long expiryMs = engines.expiry().toEpochMilli();
+        return Certificate.builder()
+                .listener(listener)
+                .betweenBrokers(listener.equals(listeners.interBroker().settings().name()) || listener.equals(listeners.toVoters().name()))
+                .subject(engines.firstToExpire().getSubjectX500Principal().getName())
+                .expiryMs(expiryMs)
+                .remainingMs(expiryMs - environment.clock().millis())
+                .reloadFailure(tls.reloadFailure())
+                .build();
     }
 
     void stop() {

@@ -6,20 +6,25 @@ import io.flotilla.broker.config.listeners.ListenerConfig;
 import io.flotilla.broker.config.listeners.ListenerProperties;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.config.listeners.Listeners;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.dispatch.AddressTickets;
 import io.flotilla.broker.dispatch.ControllerForwarder;
 import io.flotilla.broker.dispatch.Dispatcher;
 import io.flotilla.broker.dispatch.RequestLimits;
 import io.flotilla.broker.dispatch.steering.Steering;
+import io.flotilla.broker.env.ConnectionUsage;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.TlsContext;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.peer.PeerSecurity;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.security.authn.Authenticators;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -56,7 +61,7 @@ public final class ListenerComponent implements Component {
         parts.metrics()
                 .gauge(
                         "flotilla_tls_certificate_expiry_timestamp_seconds",
-                        "When the first certificate in the listeners' chains expires")
+                        "When the first certificate in the listeners' chains, or its authority, expires")
                 .follow(certificates::firstExpirySeconds);
     }
 
@@ -91,6 +96,24 @@ public final class ListenerComponent implements Component {
         parts.shards().watchRequestBudget(dispatcher::isBudgetExhausted);
         listeners = BoundListeners.bind(
                 config, environment.network(), dispatcher, parts.peerLinks(), authenticators, tickets, this::security);
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        ConfigLayers layers = parts.layers(image);
+        parts.environment().network().limitConnections(layers.value(BrokerProperties.MAX_CONNECTIONS), layers.value(BrokerProperties.MAX_CONNECTIONS_PER_IP));
+    }
+
+    /** Starts a broker's status with its certificates and connections. Thread-safe. */
+    DescribeBrokerStatusResponse.Builder status() {
+        ConnectionUsage usage = parts.environment().network().connectionUsage();
+        return DescribeBrokerStatusResponse.builder()
+                .certificates(certificates.describe())
+                .connections(usage.served())
+                .maxConnections(usage.max())
+                .maxPerHost(usage.maxPerHost())
+                .busiestHost(usage.busiestHost())
+                .fromBusiestHost(usage.fromBusiestHost());
     }
 
     /** Returns null for a listener that anyone may use at once. */

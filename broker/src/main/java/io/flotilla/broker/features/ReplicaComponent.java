@@ -28,12 +28,14 @@ public final class ReplicaComponent implements Component {
     private static final long TREND_POLL_MS = 2_000;
 
     private final BrokerParts parts;
+    private final ListenerComponent listeners;
     private final Replicas replicas;
     private final DiskTrends trends;
     private final PeriodicTask trendSamples;
     private MetadataImage previous = MetadataImage.EMPTY;
 
-    public ReplicaComponent(BrokerParts parts) {
+    public ReplicaComponent(BrokerParts parts, ListenerComponent listeners) {
+        this.listeners = listeners;
         this.parts = parts;
         this.replicas = parts.replicas();
         this.trends = new DiskTrends(
@@ -53,6 +55,7 @@ public final class ReplicaComponent implements Component {
                         replicas, parts.environment().scheduler().blocking()),
                 new DescribeBrokerStatusHandler(
                         parts.config().nodeId(),
+                        listeners::status,
                         parts.metadata(),
                         () -> parts.layers(parts.metadata().image())
                                 .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR)

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** DescribeBrokerStatus (32097), for the health check: what this broker knows about itself, such as its fitness and links. */
 public final class DescribeBrokerStatusHandler
         implements Handler<DescribeBrokerStatusRequest, DescribeBrokerStatusResponse> {
     private final int nodeId;
+    private final Supplier<DescribeBrokerStatusResponse.Builder> listenerStatus;
     private final MetadataCache metadata;
     private final IntSupplier defaultReplicationFactor;
     private final Shards shards;
@@ -33,6 +35,7 @@ public final class DescribeBrokerStatusHandler
 
     public DescribeBrokerStatusHandler(
             int nodeId,
+            Supplier<DescribeBrokerStatusResponse.Builder> listenerStatus,
             MetadataCache metadata,
             IntSupplier defaultReplicationFactor,
             Shards shards,
@@ -41,6 +44,7 @@ public final class DescribeBrokerStatusHandler
             Fitness fitness,
             BooleanSupplier cleanupPaused) {
         this.nodeId = nodeId;
+        this.listenerStatus = listenerStatus;
         this.metadata = metadata;
         this.defaultReplicationFactor = defaultReplicationFactor;
         this.shards = shards;
@@ -79,7 +83,7 @@ public final class DescribeBrokerStatusHandler
     @Override
     public CompletableFuture<DescribeBrokerStatusResponse> handle(
             RequestContext context, DescribeBrokerStatusRequest request) {
-        return CompletableFuture.completedFuture(DescribeBrokerStatusResponse.builder()
+        return CompletableFuture.completedFuture(listenerStatus.get()
                 .defaultReplicationFactor(defaultReplicationFactor.getAsInt())
                 .problems(problems())
                 .disks(disks.describe())

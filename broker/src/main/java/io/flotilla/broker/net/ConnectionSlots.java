@@ -1,55 +1,175 @@
 package io.flotilla.broker.net;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.flotilla.broker.env.ConnectionUsage;
+import java.net.InetAddress;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
-/** The {@code max.connections} slots of a broker, and the connections that wait for one, oldest first. Thread-safe. */
+/**
+ * Decides which accepted connections a broker serves. Thread-safe.
+ *
+ * <p>One host may take all of {@code max.connections}, since it may be a NAT with many clients behind it. So the headroom for other
+ * hosts comes on top of that limit.
+ */
 @NullMarked
 final class ConnectionSlots {
-    private final AtomicInteger free;
-    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+    private static final int MIN_HEADROOM = 64;
+    private static final int MAX_HEADROOM = 1000;
+    private static final int SLOTS_PER_HEADROOM_SLOT = 10;
 
-    ConnectionSlots(int count) {
-        this.free = new AtomicInteger(count);
+    /** More than a cluster has brokers, because a client also counts until its first frame identifies it. */
+    private static final int BROKERS_ONLY_PER_HOST = 256;
+
+    private static final int BROKERS_ONLY_TOTAL = 2 * BROKERS_ONLY_PER_HOST;
+
+    /** How the broker treats a connection. */
+    enum Admission {
+        /** Served within {@code max.connections}. */
+        SERVED,
+        /** Served beyond it. */
+        HEADROOM,
+        /** Served once a slot is free. */
+        WAITING,
+        /** Closed unless another broker opened it. */
+        BROKERS_ONLY,
+        /** Closed at once. */
+        REFUSED
     }
 
-    /** Takes a slot if one is free and no connection waits for it. */
-    boolean tryTake() {
-        return waiting.isEmpty() && takeFree();
-    }
+    /** One connection's claim, which must be {@linkplain #release released} once. */
+    static final class Slot {
+        /** The decision when the connection arrived. */
+        final Admission admission;
 
-    /** Runs the task, on any thread, once a slot is taken for it. */
-    void await(Runnable admit) {
-        waiting.add(admit);
-        admitWaiting();
-    }
+        /** Completes, on any thread, when a waiting connection gets its turn. Its dependents must not block. */
+        final CompletableFuture<Void> turn = new CompletableFuture<>();
 
-    /** Ends a wait, or releases the slot that it got meanwhile. */
-    void cancel(Runnable admit) {
-        if (!waiting.remove(admit)) {
-            release();
+        private final InetAddress host;
+        private Admission countedAs;
+
+        private Slot(InetAddress host, Admission admission) {
+            this.host = host;
+            this.admission = admission;
+            this.countedAs = admission;
         }
     }
 
-    void release() {
-        free.incrementAndGet();
-        admitWaiting();
+    private static final class Counts {
+        private final Map<Admission, Integer> byAdmission = new EnumMap<>(Admission.class);
+        private int open;
+
+        int of(Admission admission) {
+            return byAdmission.getOrDefault(admission, 0);
+        }
+
+        void add(Admission admission, int change) {
+            byAdmission.merge(admission, change, Integer::sum);
+            open += change;
+        }
     }
 
-    private boolean takeFree() {
-        return free.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
+    private final int maxWaiting;
+    private final Counts total = new Counts();
+
+    /** Only hosts with an open connection. */
+    private final Map<InetAddress, Counts> byHost = new HashMap<>();
+
+    /** Oldest first; empty while a slot is free. */
+    private final Set<Slot> waiting = new LinkedHashSet<>();
+
+    private int max;
+    private int maxPerHost;
+
+    /** Never shrinks, so that a lower limit leaves the operator a way in to undo it. */
+    private int headroom = MIN_HEADROOM;
+
+    ConnectionSlots(int max, int maxPerHost, int maxWaiting) {
+        this.maxWaiting = maxWaiting;
+        limit(max, maxPerHost);
     }
 
-    private void admitWaiting() {
-        while (!waiting.isEmpty() && takeFree()) {
-            Runnable admit = waiting.poll();
-            if (admit == null) {
-                free.incrementAndGet();
-            } else {
-                admit.run();
+    synchronized void limit(int max, int maxPerHost) {
+        this.max = max;
+        this.maxPerHost = maxPerHost;
+        headroom = Math.max(headroom, Math.min(MAX_HEADROOM, max / SLOTS_PER_HEADROOM_SLOT));
+        serveWaiting();
+    }
+
+    synchronized Slot claim(InetAddress host) {
+        Slot slot = new Slot(host, decide(countsOf(host)));
+        count(slot, 1);
+        if (slot.admission == Admission.WAITING) {
+            waiting.add(slot);
+        }
+        return slot;
+    }
+
+    synchronized void release(Slot slot) {
+        waiting.remove(slot);
+        count(slot, -1);
+        serveWaiting();
+    }
+
+    synchronized int open() {
+        return total.open;
+    }
+
+    synchronized ConnectionUsage usage() {
+        Optional<InetAddress> busiest = byHost.keySet().stream().max(Comparator.comparingInt(host -> countsOf(host).open));
+        return new ConnectionUsage(total.of(Admission.SERVED), max, maxPerHost,
+                busiest.map(InetAddress::getHostAddress).orElse(""), busiest.map(host -> countsOf(host).open).orElse(0));
+    }
+
+    private Admission decide(Counts host) {
+        if (host.open < maxPerHost) {
+            if (total.of(Admission.SERVED) < max) {
+                return Admission.SERVED;
+            }
+            if (hasHeadroomFor(host)) {
+                return Admission.HEADROOM;
+            }
+            if (waiting.size() < maxWaiting) {
+                return Admission.WAITING;
             }
         }
+        boolean hasRoom = host.of(Admission.BROKERS_ONLY) < BROKERS_ONLY_PER_HOST && total.of(Admission.BROKERS_ONLY) < BROKERS_ONLY_TOTAL;
+        return hasRoom ? Admission.BROKERS_ONLY : Admission.REFUSED;
+    }
+
+    /** A host with half of the slots gets none. Any other leaves as much as it takes, so a second leak cannot use it up. */
+    private boolean hasHeadroomFor(Counts host) {
+        int free = headroom - total.of(Admission.HEADROOM);
+        return 2L * host.of(Admission.SERVED) < max && host.of(Admission.HEADROOM) < free;
+    }
+
+    private void serveWaiting() {
+        while (!waiting.isEmpty() && total.of(Admission.SERVED) < max) {
+            Slot oldest = waiting.iterator().next();
+            waiting.remove(oldest);
+            count(oldest, -1);
+            oldest.countedAs = Admission.SERVED;
+            count(oldest, 1);
+            oldest.turn.complete(null);
+        }
+    }
+
+    private void count(Slot slot, int change) {
+        Counts host = countsOf(slot.host);
+        host.add(slot.countedAs, change);
+        total.add(slot.countedAs, change);
+        if (host.open == 0) {
+            byHost.remove(slot.host);
+        }
+    }
+
+    private Counts countsOf(InetAddress host) {
+        return byHost.computeIfAbsent(host, first -> new Counts());
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.broker.net;
 
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.ConnectionUsage;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.LogThrottle;
@@ -11,6 +12,7 @@ import io.flotilla.broker.env.TlsContext;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.net.ConnectionSlots.Admission;
 import io.flotilla.broker.peer.BrokersOnly;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -27,9 +29,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +38,6 @@ public final class NettyNetwork implements Network {
     private static final Logger LOG = LoggerFactory.getLogger(NettyNetwork.class);
     private static final int CONNECT_TIMEOUT_MS = 5_000;
     private static final int DNS_THREADS = 8;
-    /**
-     * Connections accepted past a limit, which only other brokers keep. More than a cluster has brokers, for a client has one too
-     * until its first frame tells who it is.
-     */
-    private static final int ROOM_FOR_BROKERS = 256;
 
     /**
      * What the system holds of the frames for another broker and has not begun to send. It would take megabytes, behind which heartbeats
@@ -61,8 +55,6 @@ public final class NettyNetwork implements Network {
 
     private final ConnectionMemory unauthenticated;
     private final ConnectionMemory unfinished;
-    private final AtomicInteger accepted = new AtomicInteger();
-    private final Map<InetAddress, Integer> acceptedByIp = new ConcurrentHashMap<>();
     private final LogThrottle logThrottle = new LogThrottle(new SystemClock());
 
     public NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics) {
@@ -75,9 +67,9 @@ public final class NettyNetwork implements Network {
         this.scheduler = scheduler;
         this.limits = limits;
         this.metrics = metrics;
-        this.slots = new ConnectionSlots(limits.maxConnections());
+        this.slots = new ConnectionSlots(limits.maxConnections(), limits.maxConnectionsPerIp(), limits.backlog());
         this.resolver = new HostResolver(InetAddress::getByName, scheduler.pool("dns", DNS_THREADS), logThrottle);
-        metrics.connections.follow(accepted::get);
+        metrics.connections.follow(slots::open);
         metrics.unauthenticatedBytes.follow(memory.pool(Pool.LOGINS)::usedBytes);
     }
 
@@ -145,6 +137,16 @@ public final class NettyNetwork implements Network {
         });
     }
 
+    @Override
+    public void limitConnections(int max, int maxPerHost) {
+        slots.limit(max, maxPerHost);
+    }
+
+    @Override
+    public ConnectionUsage connectionUsage() {
+        return slots.usage();
+    }
+
     private void connectResolved(
             InetSocketAddress address, int maxFrameBytes, TlsContext tls, NettyLoop loop, ConnectionHandler handler) {
         Bootstrap bootstrap = new Bootstrap()
@@ -183,25 +185,20 @@ public final class NettyNetwork implements Network {
             channel.close();
             return;
         }
-        long excess = count(channel, remote.getAddress());
-        if (excess > ROOM_FOR_BROKERS) {
+        ConnectionSlots.Slot slot = slots.claim(remote.getAddress());
+        channel.closeFuture().addListener(closed -> slots.release(slot));
+        if (slot.admission == Admission.REFUSED) {
             channel.close();
             refused(NettyConnection.describe(remote));
         } else {
             metrics.connectionsAccepted.increment();
             NettyLoop loop = scheduler.loopOf(channel.eventLoop());
             ConnectionHandler handler = handlers.get();
-            if (excess > 0) {
+            if (slot.admission == Admission.BROKERS_ONLY) {
                 handler = new BrokersOnly(handler, this::refused);
-            } else if (slots.tryTake()) {
-                channel.closeFuture().addListener(closed -> slots.release());
-            } else {
-                logThrottle.log(
-                        LOG.atWarn(),
-                        "The connection from {} waits until another one closes: {} (max.connections) are open",
-                        NettyConnection.describe(remote),
-                        limits.maxConnections());
-                handler = new WaitingConnection(handler, slots);
+            } else if (slot.admission == Admission.WAITING) {
+                logThrottle.log(LOG.atWarn(), "The connection from {} waits until another one closes: max.connections are open", NettyConnection.describe(remote));
+                handler = new WaitingConnection(handler, slot.turn);
             }
             TlsConnection.Setup tls = security == null ? null : tlsSetup(security.tls(), security);
             NettyConnection connection = start(channel, remote, maxFrameBytes, loop, handler, limits.maxIdleMs(), tls);
@@ -219,28 +216,12 @@ public final class NettyNetwork implements Network {
         return tls == null ? null : new TlsConnection.Setup(tls, listener, scheduler.blocking());
     }
 
-    /** Counts a connection until it is closed; returns how many are open above the limit that it exceeds most, or 0 or less. */
-    private long count(SocketChannel channel, InetAddress ip) {
-        int open = accepted.incrementAndGet();
-        int openFromThere = acceptedByIp.merge(ip, 1, Integer::sum);
-        channel.closeFuture().addListener(closed -> {
-            accepted.decrementAndGet();
-            acceptedByIp.computeIfPresent(ip, (same, count) -> count == 1 ? null : count - 1);
-        });
-        long servedOrWaiting = (long) limits.maxConnections() + limits.backlog();
-        return Math.max(open - servedOrWaiting, openFromThere - limits.maxConnectionsPerIp());
-    }
-
     private void refused(String remote) {
         metrics.connectionsRefused.increment();
         logThrottle.log(
                 LOG.atWarn(),
-                "Refusing a connection from {}: {} (max.connections) are open and {} more wait, or more than {} would be open"
-                        + " from there (max.connections.per.ip)",
-                remote,
-                limits.maxConnections(),
-                limits.backlog(),
-                limits.maxConnectionsPerIp());
+                "Refusing a connection from {}: max.connections are open and {} more wait, or its host has reached"
+ + " max.connections.per.ip", remote, limits.backlog());
     }
 
     private NettyConnection start(

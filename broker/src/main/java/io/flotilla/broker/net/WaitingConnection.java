@@ -5,6 +5,7 @@ import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.wire.frame.ApiKey;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,23 +17,21 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class WaitingConnection implements ConnectionHandler {
     private final ConnectionHandler handler;
-    private final ConnectionSlots slots;
-    private Runnable onSlot = () -> {};
+    private final CompletableFuture<Void> turn;
     private boolean admitted;
 
     /** The client's first frame, while reading is stopped for it. */
     private @Nullable ByteBuf first;
 
-    WaitingConnection(ConnectionHandler handler, ConnectionSlots slots) {
+    WaitingConnection(ConnectionHandler handler, CompletableFuture<Void> turn) {
         this.handler = handler;
-        this.slots = slots;
+        this.turn = turn;
     }
 
     @Override
     public void opened(Connection connection) {
         handler.opened(connection);
-        onSlot = () -> connection.loop().execute(() -> admit(connection));
-        slots.await(onSlot);
+        var unused = turn.thenRun(() -> connection.loop().execute(() -> admit(connection)));
     }
 
     @Override
@@ -54,7 +53,6 @@ final class WaitingConnection implements ConnectionHandler {
 
     @Override
     public void closed(Connection connection, Closed why) {
-        slots.cancel(onSlot);
         admit(connection);
         handler.closed(connection, why);
     }

@@ -1,5 +1,6 @@
 package io.flotilla.cli.apply;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Usage;
@@ -83,6 +84,8 @@ public final class ApplyCommand implements Callable<Integer> {
         Definitions definitions = DefinitionsReader.read(file);
         try (KafkaClient client = cluster.connect()) {
             Plan plan = new Planner(client, definitions, Set.copyOf(pruned), new Scope(scope)).plan(allowsLockout);
+            usage.warnOfIgnored(SettingScope.TOPIC, plan.namesSetBy(Change.Step.CREATE_TOPIC, Change.Step.ALTER_SETTINGS));
+            usage.warnOfIgnored(SettingScope.GROUP, plan.namesSetBy(Change.Step.ALTER_GROUP));
             if (yes && plan.problems.isEmpty()) {
                 plan.apply();
             }

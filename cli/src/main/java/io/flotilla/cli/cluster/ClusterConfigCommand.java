@@ -1,10 +1,12 @@
 package io.flotilla.cli.cluster;
 
 import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Table;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.BrokerConfigs;
 import io.flotilla.client.admin.BrokerConfigs.Setting;
 import io.flotilla.client.admin.Configs;
@@ -13,6 +15,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,6 +35,7 @@ import picocli.CommandLine.Spec;
         description = "Show and change the properties of running brokers.",
         synopsisSubcommandLabel = "COMMAND")
 final class ClusterConfigCommand implements Runnable {
+    private static final int CHECK_TIMEOUT_MS = 3_000;
     private static final String ONE_BROKER = "Change only this broker's own value, which wins over the cluster's.";
 
     @Spec
@@ -80,7 +84,7 @@ final class ClusterConfigCommand implements Runnable {
         shown.forEach(setting -> table.row(
                 setting.name(),
                 Json.name(setting.source()),
-                setting.changeable() ? "yes" : "no",
+                isChangeable(setting) ? "yes" : "no",
                 setting.secret() ? "[hidden]" : Objects.requireNonNullElse(setting.value(), "-")));
         table.print(out());
     }
@@ -98,12 +102,16 @@ final class ClusterConfigCommand implements Runnable {
                 });
     }
 
+    private static boolean isChangeable(Setting setting) {
+        return setting.changeable() && SettingScope.BROKER.takesEffect(setting.name());
+    }
+
     private static Map<String, Object> fields(Setting setting) {
         return Json.object(
                 "name", setting.name(),
                 "value", setting.value(),
                 "source", Json.name(setting.source()),
-                "changeable", setting.changeable(),
+                "changeable", isChangeable(setting),
                 "secret", setting.secret());
     }
 
@@ -121,8 +129,31 @@ final class ClusterConfigCommand implements Runnable {
         Map<String, String> plain = Usage.of(spec, "set").plain(values);
         try (KafkaClient client = parent.connect(cluster)) {
             new BrokerConfigs(client).alter(broker, new Configs.Change(plain, List.of()));
+            if (broker == null) {
+                warnOfOwnValues(client, values.keySet());
+            }
         }
-        out().println("Set " + String.join(", ", values.keySet()) + " for " + scope(broker));
+        Usage.of(spec, "set").warnOfIgnored(SettingScope.BROKER, values.keySet());
+        List<String> effective = values.keySet().stream().filter(SettingScope.BROKER::takesEffect).toList();
+        if (!effective.isEmpty()) {
+            out().println("Set " + String.join(", ", effective) + " for " + scope(broker));
+        }
+    }
+
+    /** The change is already made, so a broker that does not answer fails nothing. */
+    private void warnOfOwnValues(KafkaClient client, Set<String> names) {
+        PrintWriter err = spec.commandLine().getErr();
+        BrokerConfigs configs = new BrokerConfigs(client);
+        client.setTimeoutMs(Math.min(client.timeoutMs(), CHECK_TIMEOUT_MS));
+        try {
+            for (int broker : configs.brokers()) {
+                configs.describe(broker).stream()
+                        .filter(setting -> setting.source() == BrokerConfigs.Source.BROKER && names.contains(setting.name()))
+                        .forEach(setting -> err.printf("warning: %s has no effect on broker %d, which has its own value; unset that with --broker %d%n", setting.name(), broker, broker));
+            }
+        } catch (ClientException e) {
+            err.println("warning: could not check whether a broker's own value wins: " + e.getMessage());
+        }
     }
 
     @Command(name = "unset", description = "Undo `set`: the properties file or the default applies again.")

@@ -92,9 +92,12 @@ final class HealthCommand implements Callable<Integer> {
         StopCheck check = StopCheck.of(state, broker);
         if (json) {
             out().println(Json.of(
-                    Json.object("broker", broker, "safe", check.safe(), "partitions", check.partitions())));
+                    Json.object("broker", broker, "safe", check.safe(), "partitions", check.partitions(), "obstacles", check.obstacles())));
         } else if (check.safe()) {
             out().println("Broker " + broker + " can be stopped now.");
+        } else if (!check.obstacles().isEmpty()) {
+            out().println("Do not stop broker " + broker + " now: it may not be able to return.");
+            check.obstacles().forEach(obstacle -> out().println("  " + Escapes.line(obstacle)));
         } else if (check.partitions().isEmpty()) {
             out().println("Do not stop broker " + broker + " now: could not check "
                     + state.unread().get(0));

@@ -1,5 +1,6 @@
 package io.flotilla.cli.cluster;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.ConnectionOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
@@ -173,6 +174,7 @@ final class TestCommand implements Callable<Integer> {
 
     private TestPlan plan() {
         Map<String, String> plain = new Usage(spec).plain(settings);
+        new Usage(spec).warnOfIgnored(SettingScope.TOPIC, plain.keySet());
         int brokers;
         try (KafkaClient client = parent.connect(cluster)) {
             brokers = client.retrying(() -> client.metadata(List.of(), false))

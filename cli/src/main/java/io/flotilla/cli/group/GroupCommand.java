@@ -1,5 +1,6 @@
 package io.flotilla.cli.group;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.Usage;
@@ -121,7 +122,7 @@ public final class GroupCommand implements Runnable {
                 .require(!settings.change().isEmpty(), "Say what to change: --config or --delete-config.");
         try (KafkaClient client = cluster.connect()) {
             new Configs(client).alter(Configs.Resource.GROUP, id, settings.change());
-            settings.print(out());
+            settings.print(SettingScope.GROUP, out());
         }
     }
 

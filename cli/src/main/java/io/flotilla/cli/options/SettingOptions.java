@@ -1,5 +1,6 @@
 package io.flotilla.cli.options;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.admin.Configs;
 import java.io.PrintWriter;
@@ -40,8 +41,13 @@ public final class SettingOptions {
     }
 
     /** Reports the change once it is made. */
-    public void print(PrintWriter out) {
-        change().set().forEach((name, value) -> out.println("Set " + name + "=" + value));
+    public void print(SettingScope scope, PrintWriter out) {
+        new Usage(spec).warnOfIgnored(scope, set.keySet());
+        change().set().forEach((name, value) -> {
+            if (scope.takesEffect(name)) {
+                out.println("Set " + name + "=" + value);
+            }
+        });
         reset.forEach(name -> out.println("Reset " + name + " to its default"));
     }
 }

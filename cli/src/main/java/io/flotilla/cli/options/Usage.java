@@ -2,7 +2,9 @@ package io.flotilla.cli.options;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.client.SettingUnits;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
@@ -37,6 +39,11 @@ public record Usage(CommandSpec command) {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage());
         }
+    }
+
+    /** Warns of each setting that has no effect. That is no failure, since scripts written for Kafka set them. */
+    public void warnOfIgnored(SettingScope scope, Collection<String> names) {
+        scope.warnings(names).forEach(warning -> command.commandLine().getErr().println("warning: " + warning));
     }
 
     /** Compiles an argument that must be a regular expression. */

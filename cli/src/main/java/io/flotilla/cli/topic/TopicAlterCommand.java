@@ -1,5 +1,6 @@
 package io.flotilla.cli.topic;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.SettingOptions;
@@ -93,7 +94,7 @@ final class TopicAlterCommand implements Runnable {
         if (!selection.isSingle()) {
             out.println("Topic " + topic + ":");
         }
-        settings.print(out);
+        settings.print(SettingScope.TOPIC, out);
         if (partitions != null) {
             out.printf(
                     "Topic %s has %s, %d of them new%n",

@@ -1,5 +1,6 @@
 package io.flotilla.cli.topic;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
@@ -82,6 +83,7 @@ public final class TopicCommand implements Runnable {
         usage.requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
         TopicSelection.requireNames(usage.command(), names);
         Map<String, String> settings = configs == null ? Map.of() : usage.plain(configs);
+        usage.warnOfIgnored(SettingScope.TOPIC, settings.keySet());
         try (KafkaClient client = cluster.connect()) {
             Bulk.forEach(spec, "topics", names.stream().distinct().toList(), name -> {
                 CreateTopicsResponse.Topic created =

@@ -27,6 +27,8 @@ public record Health(List<Finding> findings) {
             BrokerChecks::memory,
             BrokerChecks::stoppedReplicas,
             BrokerChecks::objectStore,
+            ListenerChecks::certificates,
+            ListenerChecks::connections,
             BrokerChecks::plannedWork,
             BrokerChecks::unread,
             PartitionChecks::replication,

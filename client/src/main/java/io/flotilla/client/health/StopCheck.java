@@ -10,17 +10,19 @@ import java.util.Set;
 /**
  * Whether one broker can be stopped now. The answer is for one broker at a time: stopping it changes the answer for the others.
  *
- * @param safe whether every partition is known to stay writable
+ * @param safe whether every partition is known to stay writable, and nothing keeps the broker from returning
  * @param partitions those that would lose their majority or fall below {@code min.insync.replicas}; empty in an unsafe answer when the
  *     cluster could not be read completely
+ * @param obstacles why the broker may not return, each a sentence without a full stop
  */
-public record StopCheck(int broker, boolean safe, List<String> partitions) {
+public record StopCheck(int broker, boolean safe, List<String> partitions, List<String> obstacles) {
     public static StopCheck of(ClusterState cluster, int broker) {
         boolean alive = cluster.brokers().stream().anyMatch(other -> other.id() == broker && other.alive());
         Map<Integer, Set<String>> full = DiskChecks.fullReplicas(cluster);
         List<String> needing = PartitionChecks.names(
                 cluster.groups(), partition -> alive && needs(partition, broker, cluster.links(), full));
-        return new StopCheck(broker, needing.isEmpty() && cluster.unread().isEmpty(), needing);
+        List<String> obstacles = alive ? ListenerChecks.restartObstacles(cluster, broker) : List.of();
+        return new StopCheck(broker, needing.isEmpty() && obstacles.isEmpty() && cluster.unread().isEmpty(), needing, obstacles);
     }
 
     /** @param full by broker, the replicas that would leave the in-sync set with the next record */

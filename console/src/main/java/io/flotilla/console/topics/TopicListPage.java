@@ -1,5 +1,6 @@
 package io.flotilla.console.topics;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Traffic;
@@ -149,13 +150,15 @@ public final class TopicListPage {
 
     private static Response create(Visit visit) {
         String name = visit.text("name").strip();
+        Map<String, String> settings = settings(visit.text("settings"));
         CreateTopicsResponse.Topic created = new Topics(visit.client())
                 .create(
                         name,
                         orDefault(visit.number("partitions", 1, Integer.MAX_VALUE)),
                         orDefault(visit.number("replicas", 1, Short.MAX_VALUE)),
-                        settings(visit.text("settings")));
-        return visit.done(Links.topic(created.name()), "Created topic " + name + ".");
+                        settings);
+        String warnings = SettingScope.TOPIC.warnings(settings.keySet()).stream().map(warning -> " " + warning + ".").collect(Collectors.joining());
+        return visit.done(Links.topic(created.name()), "Created topic " + name + "." + warnings);
     }
 
     private static @Nullable Integer orDefault(OptionalLong number) {

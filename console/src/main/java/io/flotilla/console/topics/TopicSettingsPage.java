@@ -1,5 +1,6 @@
 package io.flotilla.console.topics;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.http.server.Response;
@@ -93,8 +94,7 @@ public final class TopicSettingsPage {
                 ? new Configs.Change(Map.of(), List.of(name))
                 : new Configs.Change(Map.of(name, plain(name, value)), List.of());
         new Configs(visit.client()).alter(Configs.Resource.TOPIC, topic, change);
-        return visit.done(
-                Links.topic(topic) + "/settings",
-                reset ? "Reset " + name + " to its default." : "Changed " + name + ".");
+        String outcome = SettingScope.TOPIC.warnings(List.of(name)).stream().findFirst().orElse("Changed " + name);
+        return visit.done(Links.topic(topic) + "/settings", reset ? "Reset " + name + " to its default." : outcome + ".");
     }
 }

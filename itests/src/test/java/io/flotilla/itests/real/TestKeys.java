@@ -74,8 +74,16 @@ final class TestKeys {
         }
     }
 
-    /** An authority, whose own chain ends in the root. */
-    record Authority(Kind kind, Identity own) {
+    /** An authority, whose own chain ends in the root. What it signs expires after {@code validity}, which may be negative. */
+    record Authority(Kind kind, Identity own, Duration validity) {
+        Authority(Kind kind, Identity own) {
+            this(kind, own, Duration.ofDays(1));
+        }
+
+        Authority signingFor(Duration other) {
+            return new Authority(kind, own, other);
+        }
+
         static Authority root(Kind kind) {
             return root(kind, kind.pair());
         }
@@ -106,7 +114,7 @@ final class TestKeys {
             Instant now = Instant.now();
             Duration day = Duration.ofDays(1);
             X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                    issuer, BigInteger.ONE, Date.from(now.minus(day)), Date.from(now.plus(day)), subject, key);
+                    issuer, BigInteger.ONE, Date.from(now.minus(day)), Date.from(now.plus(validity)), subject, key);
             GeneralNames host = new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
             try {
                 builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(isAuthority));

@@ -3,6 +3,7 @@ package io.flotilla.testkit.internal;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.ConnectionUsage;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.broker.env.ListenerSecurity;
@@ -61,6 +62,16 @@ final class BreakableNetwork implements Network {
             Supplier<ConnectionHandler> handlers)
             throws IOException {
         return remember(network.listen(address, maxFrameBytes, security, () -> new Handler(handlers.get())));
+    }
+
+    @Override
+    public void limitConnections(int max, int maxPerHost) {
+        network.limitConnections(max, maxPerHost);
+    }
+
+    @Override
+    public ConnectionUsage connectionUsage() {
+        return network.connectionUsage();
     }
 
     private Listener remember(Listener listener) {

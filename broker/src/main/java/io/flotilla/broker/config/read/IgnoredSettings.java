@@ -15,10 +15,7 @@ public final class IgnoredSettings {
 
     /** Adds a property if its definition says that it has no effect. */
     public void addIfWithoutEffect(Property<?> property) {
-        String doc = property.doc();
-        if (doc.startsWith(Property.NO_EFFECT)) {
-            add(property.name(), doc.substring(Property.NO_EFFECT.length(), doc.length() - 1));
-        }
+        property.whyIgnored().ifPresent(reason -> add(property.name(), reason));
     }
 
     /** Adds a setting with the reason why it has no effect. */

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -91,6 +92,11 @@ public final class Property<T> {
 
     public String doc() {
         return doc;
+    }
+
+    /** Why the property has no effect, without a full stop; empty if it has one. */
+    public Optional<String> whyIgnored() {
+        return doc.startsWith(NO_EFFECT) ? Optional.of(doc.substring(NO_EFFECT.length(), doc.length() - 1)) : Optional.empty();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller.rules;
 
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
@@ -11,7 +12,6 @@ import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.IgnoredSettings;
-import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
@@ -112,19 +112,14 @@ public final class NewSettings {
     }
 
     /** Logs one warning that names the values without effect, if there are any. */
-    public void warnOfIgnored(ConfigRules rules) {
+    public void warnOfIgnored() {
         if (resource.type() == ConfigResource.GROUP || resource.type() == ConfigResource.CLIENT_METRICS) {
             return;
         }
-        boolean topic = resource.type() == ConfigResource.TOPIC;
+        SettingScope scope = resource.type() == ConfigResource.TOPIC ? SettingScope.TOPIC : SettingScope.BROKER;
         IgnoredSettings ignored = new IgnoredSettings();
         for (String name : values.keySet()) {
-            Property<?> property = rules.property(resource.type(), name);
-            if (topic || property.dynamic()) {
-                ignored.addIfWithoutEffect(property);
-            } else {
-                ignored.add(name, "only the properties file sets it, at start");
-            }
+            scope.whyIgnored(name).ifPresent(reason -> ignored.add(name, reason));
         }
         ignored.warning().ifPresent(warning -> LOG.warn("{}: {}", subject(), warning));
     }

@@ -17,10 +17,14 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Secret;
 import io.flotilla.log.fs.FileSystem;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param warnings a sentence for everything that loaded and will not work
  */
 record KeyMaterial(OwnKeys keys, @Nullable List<X509Certificate> trusted, List<String> warnings) {
+    private static final Comparator<X509Certificate> BY_EXPIRY = Comparator.comparing(certificate -> certificate.getNotAfter().toInstant());
+
     /** What a listener's properties name, unparsed; equal as long as no file changes. */
     record Sources(
             KeySource store,
@@ -71,6 +77,32 @@ record KeyMaterial(OwnKeys keys, @Nullable List<X509Certificate> trusted, List<S
             warnings.add("it trusts no client certificate and no other broker: " + KeyStores.whyEmpty(trust, password));
         }
         return new KeyMaterial(keys, trusted, warnings);
+    }
+
+    /** Returns the first to expire among the chains and the trusted authorities above them. Unrelated authorities do not count. */
+    X509Certificate firstToExpire() {
+        List<X509Certificate> needed = new ArrayList<>(keys.certificates());
+        for (int i = 0; i < needed.size(); i++) {
+            trustedIssuerOf(needed.get(i)).filter(issuer -> !needed.contains(issuer)).ifPresent(needed::add);
+        }
+        return Collections.min(needed, BY_EXPIRY);
+    }
+
+    /** A trust store may hold a renewed authority next to its old certificate. */
+    private Optional<X509Certificate> trustedIssuerOf(X509Certificate certificate) {
+        return trusted == null ? Optional.empty() : trusted.stream().filter(authority -> hasSigned(authority, certificate)).max(BY_EXPIRY);
+    }
+
+    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
     }
 
     static StorePassword password(ListenerSettings settings, Property<Secret> property) {

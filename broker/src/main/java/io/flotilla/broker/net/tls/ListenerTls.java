@@ -51,6 +51,11 @@ public final class ListenerTls implements TlsContext {
         return engines;
     }
 
+    /** Returns why the files are unusable now, so that a restart would fail; empty if they load. */
+    public String reloadFailure() {
+        return failure;
+    }
+
     /** Loads the files again if they have changed. While they are unusable, the last good ones stay in use. Blocks; one call at a time. */
     public void reload() {
         try {

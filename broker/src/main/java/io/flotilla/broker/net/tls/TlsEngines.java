@@ -16,7 +16,6 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -35,6 +34,7 @@ public final class TlsEngines implements DialingEngines {
     private static final int MAX_REMEMBERED_BROKERS = 1024;
 
     private final KeyMaterial material;
+    private final X509Certificate firstToExpire;
     private final ListenerSettings settings;
     private final List<String> warnings;
     private final SslContext server;
@@ -48,6 +48,7 @@ public final class TlsEngines implements DialingEngines {
 
     TlsEngines(KeyMaterial material, ListenerSettings settings, boolean preferNative) throws IOException {
         this.material = material;
+        this.firstToExpire = material.firstToExpire();
         this.settings = settings;
         TlsOffer jdkOffer = offer(TlsOffer.JDK_SUITES);
         TlsOffer nativeOffer = offer(TlsOffer.USUAL_SUITES);
@@ -134,12 +135,14 @@ public final class TlsEngines implements DialingEngines {
         return material.keys().certificates().get(0);
     }
 
-    /** Returns when the first of the listener's own certificates expires. */
+    /** Returns the first to expire among the listener's chains and their trusted authorities. */
+    public X509Certificate firstToExpire() {
+        return firstToExpire;
+    }
+
+    /** Returns when {@link #firstToExpire} expires. */
     public Instant expiry() {
-        return material.keys().certificates().stream()
-                .map(certificate -> certificate.getNotAfter().toInstant())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
+        return firstToExpire.getNotAfter().toInstant();
     }
 
     /** Returns the name of the TLS implementation of accepted connections. */

@@ -1,0 +1,42 @@
+package io.flotilla.broker.config;
+
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.Property;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a setting is changed on while brokers run. Brokers store some of Kafka's settings without acting on them, so that Kafka's tools
+ * keep working; whatever confirms a change asks here first.
+ */
+@NullMarked
+public enum SettingScope {
+    BROKER,
+    TOPIC,
+    GROUP;
+
+    /** Returns why changing a setting has no effect; empty if it has one, or if the name is unknown. */
+    public Optional<String> whyIgnored(String name) {
+        return switch (this) {
+            case BROKER -> Optional.<Property<?>>ofNullable(BrokerSettings.find(name)).flatMap(SettingScope::whyBrokersIgnore);
+            case TOPIC -> Optional.ofNullable(TopicProperties.find(name)).flatMap(known -> known.property().whyIgnored());
+            case GROUP -> Optional.ofNullable(GroupKeys.find(name)).flatMap(known -> known.property().whyIgnored());
+        };
+    }
+
+    public boolean takesEffect(String name) {
+        return whyIgnored(name).isEmpty();
+    }
+
+    /** Returns a sentence, without a full stop, for each of these settings that has no effect. */
+    public List<String> warnings(Collection<String> names) {
+        return names.stream().flatMap(name -> whyIgnored(name).map(reason -> name + " has no effect in Flotilla: " + reason).stream()).toList();
+    }
+
+    private static Optional<String> whyBrokersIgnore(Property<?> property) {
+        return property.dynamic() || property.whyIgnored().isPresent() ? property.whyIgnored() : Optional.of("only the properties file sets it, at start");
+    }
+}
