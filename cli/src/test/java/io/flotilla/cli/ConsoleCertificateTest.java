@@ -223,7 +223,8 @@ class ConsoleCertificateTest {
 
     private static Map<String, String> keys(String subject) throws IOException {
         Path key = Files.createTempFile(dir, "key", ".pem");
-        Files.writeString(key, authority.issue(subject, List.of("127.0.0.1"), 30).pem());
+        Files.writeString(
+                key, authority.issue(subject, List.of("127.0.0.1"), 30).pem());
         Path trusted = Files.writeString(Files.createTempFile(dir, "ca", ".pem"), authority.pem());
         return Map.of("ssl.keystore.location", key.toString(), "ssl.truststore.location", trusted.toString());
     }

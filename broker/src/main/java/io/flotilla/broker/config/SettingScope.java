@@ -21,9 +21,14 @@ public enum SettingScope {
     /** Returns why changing a setting has no effect; empty if it has one, or if the name is unknown. */
     public Optional<String> whyIgnored(String name) {
         return switch (this) {
-            case BROKER -> Optional.<Property<?>>ofNullable(BrokerSettings.find(name)).flatMap(SettingScope::whyBrokersIgnore);
-            case TOPIC -> Optional.ofNullable(TopicProperties.find(name)).flatMap(known -> known.property().whyIgnored());
-            case GROUP -> Optional.ofNullable(GroupKeys.find(name)).flatMap(known -> known.property().whyIgnored());
+            case BROKER ->
+                Optional.<Property<?>>ofNullable(BrokerSettings.find(name)).flatMap(SettingScope::whyBrokersIgnore);
+            case TOPIC ->
+                Optional.ofNullable(TopicProperties.find(name))
+                        .flatMap(known -> known.property().whyIgnored());
+            case GROUP ->
+                Optional.ofNullable(GroupKeys.find(name))
+                        .flatMap(known -> known.property().whyIgnored());
         };
     }
 
@@ -33,10 +38,15 @@ public enum SettingScope {
 
     /** Returns a sentence, without a full stop, for each of these settings that has no effect. */
     public List<String> warnings(Collection<String> names) {
-        return names.stream().flatMap(name -> whyIgnored(name).map(reason -> name + " has no effect in Flotilla: " + reason).stream()).toList();
+        return names.stream()
+                .flatMap(
+                        name -> whyIgnored(name).map(reason -> name + " has no effect in Flotilla: " + reason).stream())
+                .toList();
     }
 
     private static Optional<String> whyBrokersIgnore(Property<?> property) {
-        return property.dynamic() || property.whyIgnored().isPresent() ? property.whyIgnored() : Optional.of("only the properties file sets it, at start");
+        return property.dynamic() || property.whyIgnored().isPresent()
+                ? property.whyIgnored()
+                : Optional.of("only the properties file sets it, at start");
     }
 }

@@ -61,6 +61,7 @@ final class KafkaConnection implements ConnectionHandler {
     private String clientAddress;
     private ConnectedClient client;
     private boolean listed;
+    private boolean awaitsLogin;
     /** Requests that have started and have no answer: any number of produces, or one other request. */
     private int running;
     /** The long polls among {@link #running}. */
@@ -163,6 +164,11 @@ final class KafkaConnection implements ConnectionHandler {
     /** Sets who sends the requests from now on. */
     void setPrincipal(Principal authenticated) {
         principal = authenticated;
+        awaitsLogin = false;
+    }
+
+    void awaitLogin() {
+        awaitsLogin = true;
     }
 
     void setGroups(Groups latest) {
@@ -201,9 +207,7 @@ final class KafkaConnection implements ConnectionHandler {
             long now = dispatcher.clock().nanoTime();
             Exchange exchange = new Exchange(route, version, header.correlationId(), frame, frameBytes, large, now);
             client.received(principal, clientAddress, header.clientId(), frameBytes, now);
-            if (!listed) {
-                introduce(request);
-            }
+            introduce(request);
             accept(exchange, header, request, body);
         } else if (route.api() == ApiKey.API_VERSIONS) {
             answerUnsupportedApiVersions(route, header, frame, frameBytes);
@@ -212,11 +216,12 @@ final class KafkaConnection implements ConnectionHandler {
         }
     }
 
-    /** ApiVersions may precede the login, so only another request shows who the client is. */
+    /** Lists the client with its first request after any login, since a leaked connection may send no second one. */
     private void introduce(ApiMessage request) {
         if (request instanceof ApiVersionsRequest versions) {
             client.setSoftware(versions.clientSoftwareName(), versions.clientSoftwareVersion());
-        } else if (!peer && !closed) {
+        }
+        if (!listed && !awaitsLogin && !peer && !closed) {
             listed = true;
             dispatcher.table().clients().add(id, client);
         }

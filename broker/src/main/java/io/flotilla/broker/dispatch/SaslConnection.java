@@ -68,6 +68,7 @@ final class SaslConnection implements ConnectionHandler {
     public void opened(Connection connection) {
         this.connection = connection;
         requests.opened(connection);
+        requests.awaitLogin();
         session = authenticator.newSession(requests.clientAddress());
     }
 

@@ -66,7 +66,9 @@ final class ListenerCertificates {
     }
 
     List<Certificate> describe() {
-        return byListener.entrySet().stream().map(listener -> describe(listener.getKey(), listener.getValue())).toList();
+        return byListener.entrySet().stream()
+                .map(listener -> describe(listener.getKey(), listener.getValue()))
+                .toList();
     }
 
     private Certificate describe(String listener, ListenerTls tls) {
@@ -75,7 +77,9 @@ final class ListenerCertificates {
         long expiryMs = engines.expiry().toEpochMilli();
         return Certificate.builder()
                 .listener(listener)
-                .betweenBrokers(listener.equals(listeners.interBroker().settings().name()) || listener.equals(listeners.toVoters().name()))
+                .betweenBrokers(
+                        listener.equals(listeners.interBroker().settings().name())
+                                || listener.equals(listeners.toVoters().name()))
                 .subject(engines.firstToExpire().getSubjectX500Principal().getName())
                 .expiryMs(expiryMs)
                 .remainingMs(expiryMs - environment.clock().millis())

@@ -101,7 +101,11 @@ public final class ListenerComponent implements Component {
     @Override
     public void metadataChanged(MetadataImage image) {
         ConfigLayers layers = parts.layers(image);
-        parts.environment().network().limitConnections(layers.value(BrokerProperties.MAX_CONNECTIONS), layers.value(BrokerProperties.MAX_CONNECTIONS_PER_IP));
+        parts.environment()
+                .network()
+                .limitConnections(
+                        layers.value(BrokerProperties.MAX_CONNECTIONS),
+                        layers.value(BrokerProperties.MAX_CONNECTIONS_PER_IP));
     }
 
     /** Starts a broker's status with its certificates and connections. Thread-safe. */

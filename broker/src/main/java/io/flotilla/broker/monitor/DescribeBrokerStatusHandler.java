@@ -83,7 +83,8 @@ public final class DescribeBrokerStatusHandler
     @Override
     public CompletableFuture<DescribeBrokerStatusResponse> handle(
             RequestContext context, DescribeBrokerStatusRequest request) {
-        return CompletableFuture.completedFuture(listenerStatus.get()
+        return CompletableFuture.completedFuture(listenerStatus
+                .get()
                 .defaultReplicationFactor(defaultReplicationFactor.getAsInt())
                 .problems(problems())
                 .disks(disks.describe())

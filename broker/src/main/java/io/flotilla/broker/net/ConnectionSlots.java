@@ -122,9 +122,14 @@ final class ConnectionSlots {
     }
 
     synchronized ConnectionUsage usage() {
-        Optional<InetAddress> busiest = byHost.keySet().stream().max(Comparator.comparingInt(host -> countsOf(host).open));
-        return new ConnectionUsage(total.of(Admission.SERVED), max, maxPerHost,
-                busiest.map(InetAddress::getHostAddress).orElse(""), busiest.map(host -> countsOf(host).open).orElse(0));
+        Optional<InetAddress> busiest =
+                byHost.keySet().stream().max(Comparator.comparingInt(host -> countsOf(host).open));
+        return new ConnectionUsage(
+                total.of(Admission.SERVED),
+                max,
+                maxPerHost,
+                busiest.map(InetAddress::getHostAddress).orElse(""),
+                busiest.map(host -> countsOf(host).open).orElse(0));
     }
 
     private Admission decide(Counts host) {
@@ -139,7 +144,8 @@ final class ConnectionSlots {
                 return Admission.WAITING;
             }
         }
-        boolean hasRoom = host.of(Admission.BROKERS_ONLY) < BROKERS_ONLY_PER_HOST && total.of(Admission.BROKERS_ONLY) < BROKERS_ONLY_TOTAL;
+        boolean hasRoom = host.of(Admission.BROKERS_ONLY) < BROKERS_ONLY_PER_HOST
+                && total.of(Admission.BROKERS_ONLY) < BROKERS_ONLY_TOTAL;
         return hasRoom ? Admission.BROKERS_ONLY : Admission.REFUSED;
     }
 

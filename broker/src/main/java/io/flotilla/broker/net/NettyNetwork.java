@@ -197,7 +197,10 @@ public final class NettyNetwork implements Network {
             if (slot.admission == Admission.BROKERS_ONLY) {
                 handler = new BrokersOnly(handler, this::refused);
             } else if (slot.admission == Admission.WAITING) {
-                logThrottle.log(LOG.atWarn(), "The connection from {} waits until another one closes: max.connections are open", NettyConnection.describe(remote));
+                logThrottle.log(
+                        LOG.atWarn(),
+                        "The connection from {} waits until another one closes: max.connections are open",
+                        NettyConnection.describe(remote));
                 handler = new WaitingConnection(handler, slot.turn);
             }
             TlsConnection.Setup tls = security == null ? null : tlsSetup(security.tls(), security);
@@ -221,7 +224,9 @@ public final class NettyNetwork implements Network {
         logThrottle.log(
                 LOG.atWarn(),
                 "Refusing a connection from {}: max.connections are open and {} more wait, or its host has reached"
- + " max.connections.per.ip", remote, limits.backlog());
+                        + " max.connections.per.ip",
+                remote,
+                limits.backlog());
     }
 
     private NettyConnection start(

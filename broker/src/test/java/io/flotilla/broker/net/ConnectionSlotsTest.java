@@ -59,6 +59,7 @@ class ConnectionSlotsTest {
 
     private List<Slot> open(int host, int count) throws IOException {
         InetAddress address = InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host});
-        return new ArrayList<>(Stream.generate(() -> slots.claim(address)).limit(count).toList());
+        return new ArrayList<>(
+                Stream.generate(() -> slots.claim(address)).limit(count).toList());
     }
 }

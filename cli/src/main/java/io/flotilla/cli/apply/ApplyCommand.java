@@ -84,7 +84,8 @@ public final class ApplyCommand implements Callable<Integer> {
         Definitions definitions = DefinitionsReader.read(file);
         try (KafkaClient client = cluster.connect()) {
             Plan plan = new Planner(client, definitions, Set.copyOf(pruned), new Scope(scope)).plan(allowsLockout);
-            usage.warnOfIgnored(SettingScope.TOPIC, plan.namesSetBy(Change.Step.CREATE_TOPIC, Change.Step.ALTER_SETTINGS));
+            usage.warnOfIgnored(
+                    SettingScope.TOPIC, plan.namesSetBy(Change.Step.CREATE_TOPIC, Change.Step.ALTER_SETTINGS));
             usage.warnOfIgnored(SettingScope.GROUP, plan.namesSetBy(Change.Step.ALTER_GROUP));
             if (yes && plan.problems.isEmpty()) {
                 plan.apply();

@@ -52,8 +52,13 @@ final class Plan {
 
     /** The names of the values that these steps set. */
     List<String> namesSetBy(Change.Step... steps) {
-        return changes.stream().filter(change -> List.of(steps).contains(change.step())).flatMap(change -> change.details().stream())
-                .filter(detail -> detail.to() != null).map(Change.Detail::name).distinct().toList();
+        return changes.stream()
+                .filter(change -> List.of(steps).contains(change.step()))
+                .flatMap(change -> change.details().stream())
+                .filter(detail -> detail.to() != null)
+                .map(Change.Detail::name)
+                .distinct()
+                .toList();
     }
 
     int applied() {

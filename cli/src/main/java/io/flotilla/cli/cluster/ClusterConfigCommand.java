@@ -134,7 +134,9 @@ final class ClusterConfigCommand implements Runnable {
             }
         }
         Usage.of(spec, "set").warnOfIgnored(SettingScope.BROKER, values.keySet());
-        List<String> effective = values.keySet().stream().filter(SettingScope.BROKER::takesEffect).toList();
+        List<String> effective = values.keySet().stream()
+                .filter(SettingScope.BROKER::takesEffect)
+                .toList();
         if (!effective.isEmpty()) {
             out().println("Set " + String.join(", ", effective) + " for " + scope(broker));
         }
@@ -148,8 +150,11 @@ final class ClusterConfigCommand implements Runnable {
         try {
             for (int broker : configs.brokers()) {
                 configs.describe(broker).stream()
-                        .filter(setting -> setting.source() == BrokerConfigs.Source.BROKER && names.contains(setting.name()))
-                        .forEach(setting -> err.printf("warning: %s has no effect on broker %d, which has its own value; unset that with --broker %d%n", setting.name(), broker, broker));
+                        .filter(setting ->
+                                setting.source() == BrokerConfigs.Source.BROKER && names.contains(setting.name()))
+                        .forEach(setting -> err.printf(
+                                "warning: %s has no effect on broker %d, which has its own value; unset that with --broker %d%n",
+                                setting.name(), broker, broker));
             }
         } catch (ClientException e) {
             err.println("warning: could not check whether a broker's own value wins: " + e.getMessage());

@@ -91,8 +91,15 @@ final class HealthCommand implements Callable<Integer> {
         new Usage(spec).require(ids.contains(broker), "There is no broker " + broker + "; the brokers are " + ids);
         StopCheck check = StopCheck.of(state, broker);
         if (json) {
-            out().println(Json.of(
-                    Json.object("broker", broker, "safe", check.safe(), "partitions", check.partitions(), "obstacles", check.obstacles())));
+            out().println(Json.of(Json.object(
+                    "broker",
+                    broker,
+                    "safe",
+                    check.safe(),
+                    "partitions",
+                    check.partitions(),
+                    "obstacles",
+                    check.obstacles())));
         } else if (check.safe()) {
             out().println("Broker " + broker + " can be stopped now.");
         } else if (!check.obstacles().isEmpty()) {

@@ -53,8 +53,11 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         CERTIFICATE_EXPIRED(Severity.CRITICAL, Kind.RENEW),
         CERTIFICATE_EXPIRING(Severity.WARNING, Kind.RENEW),
         CERTIFICATE_RENEWAL_DUE(Severity.INFO, Kind.RENEW),
-        CERTIFICATE_UNUSABLE(Severity.WARNING, "Repair the files. The broker keeps its old certificate, but cannot restart."),
-        CONNECTIONS_FULL(Severity.WARNING, "Find the client with `flotilla client list`, or raise the limit with `flotilla cluster config set`."),
+        CERTIFICATE_UNUSABLE(
+                Severity.WARNING, "Repair the files. The broker keeps its old certificate, but cannot restart."),
+        CONNECTIONS_FULL(
+                Severity.WARNING,
+                "Find the client with `flotilla client list`, or raise the limit with `flotilla cluster config set`."),
         STORE_UNREACHABLE(
                 Severity.WARNING,
                 "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/operate/tiered-storage.md."),
@@ -91,7 +94,8 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         LEADER_PREFERENCE_UNMET(Severity.INFO, "Other racks lead meanwhile; see docs/operate/balancing.md."),
         MOVING(Severity.INFO, "");
 
-        private static final String RENEW = "Replace its file; the broker loads it without a restart. See docs/operate/tls.md.";
+        private static final String RENEW =
+                "Replace its file; the broker loads it without a restart. See docs/operate/tls.md.";
         private static final String CHECK_NETWORK =
                 "Check firewalls, routes, DNS and certificates. The brokers' logs say why there is `No link to` a peer.";
         private static final String EXPLAIN = "`flotilla partition explain TOPIC-N` says why.";

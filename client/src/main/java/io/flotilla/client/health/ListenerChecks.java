@@ -21,16 +21,18 @@ final class ListenerChecks {
     private ListenerChecks() {}
 
     static Stream<Finding> certificates(ClusterState cluster) {
-        return cluster.brokers().stream().flatMap(broker -> Stream.concat(
-                broker.status().certificates().stream()
-                        .filter(certificate -> expiresWithin(ADVISE_BEFORE_EXPIRY, certificate))
-                        .map(certificate -> new Finding(urgency(certificate), expiry(broker, certificate))),
-                unusableFiles(broker).map(message -> new Finding(Kind.CERTIFICATE_UNUSABLE, message))));
+        return cluster.brokers().stream()
+                .flatMap(broker -> Stream.concat(
+                        broker.status().certificates().stream()
+                                .filter(certificate -> expiresWithin(ADVISE_BEFORE_EXPIRY, certificate))
+                                .map(certificate -> new Finding(urgency(certificate), expiry(broker, certificate))),
+                        unusableFiles(broker).map(message -> new Finding(Kind.CERTIFICATE_UNUSABLE, message))));
     }
 
     /** Says why a broker may not return after a stop. Open links outlive a certificate, but new ones need those of both ends. */
     static List<String> restartObstacles(ClusterState cluster, int id) {
-        Stream<String> unusable = cluster.brokers().stream().filter(broker -> broker.id() == id).flatMap(ListenerChecks::unusableFiles);
+        Stream<String> unusable =
+                cluster.brokers().stream().filter(broker -> broker.id() == id).flatMap(ListenerChecks::unusableFiles);
         if (cluster.brokers().size() == 1) {
             return unusable.toList();
         }
@@ -48,22 +50,32 @@ final class ListenerChecks {
         if (certificate.remainingMs() < 0) {
             return Kind.CERTIFICATE_EXPIRED;
         }
-        return expiresWithin(WARN_BEFORE_EXPIRY, certificate) ? Kind.CERTIFICATE_EXPIRING : Kind.CERTIFICATE_RENEWAL_DUE;
+        return expiresWithin(WARN_BEFORE_EXPIRY, certificate)
+                ? Kind.CERTIFICATE_EXPIRING
+                : Kind.CERTIFICATE_RENEWAL_DUE;
     }
 
     private static String expiry(Broker broker, Certificate certificate) {
-        return "Listener %s of broker %d depends on the certificate %s, which %s at %s".formatted(certificate.listener(), broker.id(),
-                certificate.subject(), certificate.remainingMs() < 0 ? "expired" : "expires", Instant.ofEpochMilli(certificate.expiryMs()));
+        return "Listener %s of broker %d depends on the certificate %s, which %s at %s"
+                .formatted(
+                        certificate.listener(),
+                        broker.id(),
+                        certificate.subject(),
+                        certificate.remainingMs() < 0 ? "expired" : "expires",
+                        Instant.ofEpochMilli(certificate.expiryMs()));
     }
 
     private static Stream<String> unusableFiles(Broker broker) {
         return broker.status().certificates().stream()
                 .filter(certificate -> !certificate.reloadFailure().isEmpty())
-                .map(certificate -> "Listener %s of broker %d cannot load its certificate files: %s".formatted(certificate.listener(), broker.id(), certificate.reloadFailure()));
+                .map(certificate -> "Listener %s of broker %d cannot load its certificate files: %s"
+                        .formatted(certificate.listener(), broker.id(), certificate.reloadFailure()));
     }
 
     static Stream<Finding> connections(ClusterState cluster) {
-        return cluster.brokers().stream().filter(broker -> broker.status().fromBusiestHost() > 0).flatMap(ListenerChecks::reachedLimit);
+        return cluster.brokers().stream()
+                .filter(broker -> broker.status().fromBusiestHost() > 0)
+                .flatMap(ListenerChecks::reachedLimit);
     }
 
     private static Stream<Finding> reachedLimit(Broker broker) {
@@ -72,7 +84,11 @@ final class ListenerChecks {
         if (!full && status.fromBusiestHost() < status.maxPerHost()) {
             return Stream.empty();
         }
-        String limit = full ? "max.connections=" + status.maxConnections() : "max.connections.per.ip=" + status.maxPerHost();
-        return Stream.of(new Finding(Kind.CONNECTIONS_FULL, "Broker %d has reached %s; host %s has the most connections, %d".formatted(broker.id(), limit, status.busiestHost(), status.fromBusiestHost())));
+        String limit =
+                full ? "max.connections=" + status.maxConnections() : "max.connections.per.ip=" + status.maxPerHost();
+        return Stream.of(new Finding(
+                Kind.CONNECTIONS_FULL,
+                "Broker %d has reached %s; host %s has the most connections, %d"
+                        .formatted(broker.id(), limit, status.busiestHost(), status.fromBusiestHost())));
     }
 }

@@ -22,7 +22,11 @@ public record StopCheck(int broker, boolean safe, List<String> partitions, List<
         List<String> needing = PartitionChecks.names(
                 cluster.groups(), partition -> alive && needs(partition, broker, cluster.links(), full));
         List<String> obstacles = alive ? ListenerChecks.restartObstacles(cluster, broker) : List.of();
-        return new StopCheck(broker, needing.isEmpty() && obstacles.isEmpty() && cluster.unread().isEmpty(), needing, obstacles);
+        return new StopCheck(
+                broker,
+                needing.isEmpty() && obstacles.isEmpty() && cluster.unread().isEmpty(),
+                needing,
+                obstacles);
     }
 
     /** @param full by broker, the replicas that would leave the in-sync set with the next record */

@@ -157,7 +157,9 @@ public final class TopicListPage {
                         orDefault(visit.number("partitions", 1, Integer.MAX_VALUE)),
                         orDefault(visit.number("replicas", 1, Short.MAX_VALUE)),
                         settings);
-        String warnings = SettingScope.TOPIC.warnings(settings.keySet()).stream().map(warning -> " " + warning + ".").collect(Collectors.joining());
+        String warnings = SettingScope.TOPIC.warnings(settings.keySet()).stream()
+                .map(warning -> " " + warning + ".")
+                .collect(Collectors.joining());
         return visit.done(Links.topic(created.name()), "Created topic " + name + "." + warnings);
     }
 

@@ -94,7 +94,9 @@ public final class TopicSettingsPage {
                 ? new Configs.Change(Map.of(), List.of(name))
                 : new Configs.Change(Map.of(name, plain(name, value)), List.of());
         new Configs(visit.client()).alter(Configs.Resource.TOPIC, topic, change);
-        String outcome = SettingScope.TOPIC.warnings(List.of(name)).stream().findFirst().orElse("Changed " + name);
-        return visit.done(Links.topic(topic) + "/settings", reset ? "Reset " + name + " to its default." : outcome + ".");
+        String outcome =
+                SettingScope.TOPIC.warnings(List.of(name)).stream().findFirst().orElse("Changed " + name);
+        return visit.done(
+                Links.topic(topic) + "/settings", reset ? "Reset " + name + " to its default." : outcome + ".");
     }
 }

@@ -23,8 +23,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -51,6 +51,7 @@ class ListenerRunbooksTest {
         brokers.values().forEach(Broker::shutdown);
     }
 
+    @Tag("full")
     @Test
     void noBrokerMayStopUntilAnExpiredCertificateIsRenewed() throws Exception {
         write("ca.pem", rootValidFor(YEAR));
@@ -83,9 +84,13 @@ class ListenerRunbooksTest {
         issue(1, YEAR);
         start(1, "SSL");
         awaitHealth(3, "CN=P_256 root, which expires");
-        write("ca.pem", expiring + rootValidFor(YEAR) + Authority.root(Kind.P_384).own().chainPem());
+        write(
+                "ca.pem",
+                expiring + rootValidFor(YEAR) + Authority.root(Kind.P_384).own().chainPem());
         awaitHealth(0, "healthy");
-        write("1.pem", withoutRoot(ROOT.intermediate(Kind.P_384).signingFor(YEAR).issue(Kind.P_256)));
+        write(
+                "1.pem",
+                withoutRoot(ROOT.intermediate(Kind.P_384).signingFor(YEAR).issue(Kind.P_256)));
         awaitHealth(3, "CN=intermediate, which expires");
     }
 
@@ -98,7 +103,7 @@ class ListenerRunbooksTest {
             leak();
         }
         awaitHealth(3, "max.connections=20; host 127.0.0.2 has the most connections, 30");
-        assertThat(run(0, "client list")).contains("leaky");
+        Await.untilAsserted(() -> assertThat(run(0, "client list")).contains("leaky"));
 
         run(0, "cluster config set max.connections=100");
         for (Socket socket : leaked) {
@@ -123,7 +128,9 @@ class ListenerRunbooksTest {
                 "apply --yes " + directory.resolve("topics.yaml"))) {
             assertThat(run(0, command)).as(command).contains("has no effect").doesNotContain("Set ");
         }
-        assertThat(run(0, "cluster config set max.connections=50 --broker 1")).contains("Set ").doesNotContain("warning");
+        assertThat(run(0, "cluster config set max.connections=50 --broker 1"))
+                .contains("Set ")
+                .doesNotContain("warning");
         assertThat(run(0, "cluster config set max.connections=60")).contains("no effect on broker 1");
     }
 
@@ -133,7 +140,8 @@ class ListenerRunbooksTest {
         Socket socket = new Socket("127.0.0.1", port, InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0);
         leaked.add(socket);
         socket.setSoTimeout(30_000);
-        socket.getOutputStream().write(new byte[] {0, 0, 0, 15, 0, 18, 0, 0, 0, 0, 0, 1, 0, 5, 'l', 'e', 'a', 'k', 'y'});
+        socket.getOutputStream()
+                .write(new byte[] {0, 0, 0, 15, 0, 18, 0, 0, 0, 0, 0, 1, 0, 5, 'l', 'e', 'a', 'k', 'y'});
         return socket;
     }
 
@@ -147,11 +155,17 @@ class ListenerRunbooksTest {
     }
 
     private static String withoutRoot(Identity identity) {
-        return new Identity(identity.key(), identity.chain().subList(0, identity.chain().size() - 1)).pem();
+        return new Identity(
+                        identity.key(),
+                        identity.chain().subList(0, identity.chain().size() - 1))
+                .pem();
     }
 
     private void write(String name, String text) throws IOException {
-        Files.move(Files.writeString(directory.resolve("next"), text), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(
+                Files.writeString(directory.resolve("next"), text),
+                directory.resolve(name),
+                StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void start(int count, String peerProtocol) throws Exception {
@@ -163,18 +177,28 @@ class ListenerRunbooksTest {
         for (int id = 1; id <= count; id++) {
             bootstrap = "127.0.0.1:" + ports[count + id - 1];
             Map<String, String> properties = new HashMap<>(Map.of(
-                    "node.id", Integer.toString(id),
-                    "log.dirs", directory.resolve("data-" + id).toString(),
-                    "controller.quorum.voters", String.join(",", voters),
-                    "listeners", voters.get(id - 1).replace(id + "@", "PEERS://") + ",CLIENTS://" + bootstrap,
-                    "listener.security.protocol.map", "CLIENTS:PLAINTEXT,PEERS:" + peerProtocol,
-                    "inter.broker.listener.name", "PEERS",
-                    "metrics.listener", "127.0.0.1:0",
-                    "controlled.shutdown.timeout.ms", "500"));
+                    "node.id",
+                    Integer.toString(id),
+                    "log.dirs",
+                    directory.resolve("data-" + id).toString(),
+                    "controller.quorum.voters",
+                    String.join(",", voters),
+                    "listeners",
+                    voters.get(id - 1).replace(id + "@", "PEERS://") + ",CLIENTS://" + bootstrap,
+                    "listener.security.protocol.map",
+                    "CLIENTS:PLAINTEXT,PEERS:" + peerProtocol,
+                    "inter.broker.listener.name",
+                    "PEERS",
+                    "metrics.listener",
+                    "127.0.0.1:0",
+                    "controlled.shutdown.timeout.ms",
+                    "500"));
             if (peerProtocol.equals("SSL")) {
                 properties.put(PeerProperties.SECRET.name(), "a secret that all three brokers share");
-                properties.put("ssl.keystore.location", directory.resolve(id + ".pem").toString());
-                properties.put("ssl.truststore.location", directory.resolve("ca.pem").toString());
+                properties.put(
+                        "ssl.keystore.location", directory.resolve(id + ".pem").toString());
+                properties.put(
+                        "ssl.truststore.location", directory.resolve("ca.pem").toString());
                 properties.put("ssl.reload.interval.ms", "50");
             }
             configs.put(id, BrokerConfig.of(properties));
@@ -189,7 +213,8 @@ class ListenerRunbooksTest {
 
     private String run(int exitCode, String arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        int actual = Flotilla.run(InputStream.nullInputStream(), out, out, (arguments + " -b " + bootstrap).split(" ", -1));
+        int actual =
+                Flotilla.run(InputStream.nullInputStream(), out, out, (arguments + " -b " + bootstrap).split(" ", -1));
         String output = out.toString(StandardCharsets.UTF_8);
         assertThat(actual).as(output).isEqualTo(exitCode);
         return output;

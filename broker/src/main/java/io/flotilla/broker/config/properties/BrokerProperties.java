@@ -202,16 +202,16 @@ public final class BrokerProperties {
             .range(1, INT_MAX)
             .byDefault("10000")
             .changeable()
-.doc("Connections served at once; past it, up to 1024 new ones wait and further ones are closed."
+            .doc("Connections served at once; past it, up to 1024 new ones wait and further ones are closed."
                     + " Those of other brokers are always served. Hosts that hold less than half of the limit share a headroom of a"
-+ " tenth more, from 64 to 1000."
+                    + " tenth more, from 64 to 1000."
                     + " Kafka's default is no limit.");
 
     public static final Property<Integer> MAX_CONNECTIONS_PER_IP = Property.integer("max.connections.per.ip")
             .range(1, INT_MAX)
             .byDefault("2147483647")
             .changeable()
-.doc("Connections from one address open at once; past it, new ones from there are closed, except those of"
+            .doc("Connections from one address open at once; past it, new ones from there are closed, except those of"
                     + " other brokers.");
 
     public static final Property<Long> CONNECTIONS_MAX_IDLE_MS = Property.longInteger("connections.max.idle.ms")

@@ -96,7 +96,9 @@ public final class Property<T> {
 
     /** Why the property has no effect, without a full stop; empty if it has one. */
     public Optional<String> whyIgnored() {
-        return doc.startsWith(NO_EFFECT) ? Optional.of(doc.substring(NO_EFFECT.length(), doc.length() - 1)) : Optional.empty();
+        return doc.startsWith(NO_EFFECT)
+                ? Optional.of(doc.substring(NO_EFFECT.length(), doc.length() - 1))
+                : Optional.empty();
     }
 
     /**

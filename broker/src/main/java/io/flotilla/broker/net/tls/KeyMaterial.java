@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param warnings a sentence for everything that loaded and will not work
  */
 record KeyMaterial(OwnKeys keys, @Nullable List<X509Certificate> trusted, List<String> warnings) {
-    private static final Comparator<X509Certificate> BY_EXPIRY = Comparator.comparing(certificate -> certificate.getNotAfter().toInstant());
+    private static final Comparator<X509Certificate> BY_EXPIRY =
+            Comparator.comparing(certificate -> certificate.getNotAfter().toInstant());
 
     /** What a listener's properties name, unparsed; equal as long as no file changes. */
     record Sources(
@@ -83,14 +84,20 @@ record KeyMaterial(OwnKeys keys, @Nullable List<X509Certificate> trusted, List<S
     X509Certificate firstToExpire() {
         List<X509Certificate> needed = new ArrayList<>(keys.certificates());
         for (int i = 0; i < needed.size(); i++) {
-            trustedIssuerOf(needed.get(i)).filter(issuer -> !needed.contains(issuer)).ifPresent(needed::add);
+            trustedIssuerOf(needed.get(i))
+                    .filter(issuer -> !needed.contains(issuer))
+                    .ifPresent(needed::add);
         }
         return Collections.min(needed, BY_EXPIRY);
     }
 
     /** A trust store may hold a renewed authority next to its old certificate. */
     private Optional<X509Certificate> trustedIssuerOf(X509Certificate certificate) {
-        return trusted == null ? Optional.empty() : trusted.stream().filter(authority -> hasSigned(authority, certificate)).max(BY_EXPIRY);
+        return trusted == null
+                ? Optional.empty()
+                : trusted.stream()
+                        .filter(authority -> hasSigned(authority, certificate))
+                        .max(BY_EXPIRY);
     }
 
     private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
