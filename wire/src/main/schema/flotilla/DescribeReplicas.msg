@@ -66,3 +66,5 @@ response
   foreignCallers     []ForeignCaller tag 41  # brokers of other clusters that keep calling it
     brokerId         int32
     clusterId        string
+    foundingId       string?
+  foundingId         string? = null tag 42   # see ClusterIdRecord

@@ -16,6 +16,7 @@ request
     directory  uuid
     run        int64
     count      int64
+  foundingId   string? = null tag 40   # see ClusterIdRecord; compared only if both brokers have one
 
 response
   errorCode     int16

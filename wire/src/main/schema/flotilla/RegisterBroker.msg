@@ -28,3 +28,4 @@ response
     brokerId    int32
     host        string
     port        int32
+  foundingId    string? 1+ = null tag 40 ignorable   # see ClusterIdRecord

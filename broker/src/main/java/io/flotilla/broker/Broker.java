@@ -249,9 +249,9 @@ public final class Broker {
     }
 
     private void register() {
-        registration.ask().thenAccept(clusterId -> {
-            LOG.info("Broker {} is registered in cluster {}", config.nodeId(), clusterId);
-            parts.joinCluster(clusterId);
+        registration.ask().thenAccept(cluster -> {
+            LOG.info("Broker {} is registered in cluster {}", config.nodeId(), cluster.id());
+            parts.joinCluster(cluster);
             parts.metadata().subscribe(this::apply);
             readiness.registered();
         });

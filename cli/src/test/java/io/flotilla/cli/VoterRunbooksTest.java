@@ -118,6 +118,13 @@ class VoterRunbooksTest extends CommandFixture {
     }
 
     @Test
+    void aSplitIsNoticedAlthoughBothSidesHaveTheConfiguredClusterId() throws StartException {
+        properties.put("cluster.id", "configured");
+        bothSidesNameASplitAndTheRunbookKeepsTheSurvivorsRecords();
+    }
+
+    @Test
+    @Tag("full")
     void bothSidesNameASplitAndTheRunbookKeepsTheSurvivorsRecords() throws StartException {
         found(1, 2, 3);
         must(1, "topic create orders -p 1");

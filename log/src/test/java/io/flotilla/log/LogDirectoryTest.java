@@ -134,9 +134,9 @@ class LogDirectoryTest {
     @Test
     void learnsItsClusterLater() throws IOException {
         LogDirectory directory = open(new MetaProperties(null, 1, new UUID(3, 4)));
-        directory.joinCluster("c1");
-        directory.joinCluster("c1");
-        assertThatThrownBy(() -> directory.joinCluster("c2")).isInstanceOf(LogDirectoryException.class);
+        directory.joinCluster("c1", null);
+        directory.joinCluster("c1", null);
+        assertThatThrownBy(() -> directory.joinCluster("c2", null)).isInstanceOf(LogDirectoryException.class);
         close(directory);
         assertThat(MetaProperties.read(disk, ROOT)).contains(NODE_1);
         close(open(new MetaProperties(null, 1, new UUID(3, 4))));

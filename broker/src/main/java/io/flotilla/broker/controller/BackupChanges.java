@@ -28,7 +28,8 @@ public final class BackupChanges {
     /** Gives the cluster its backup id, unless it has one. Needs format version 5. */
     public Outcome<Void> assignBackupId() {
         return image.backupId().equals(ZERO_UUID)
-                ? write(new ClusterIdRecord(image.clusterId(), image.balancesByDefault(), Identifiers.random(random)))
+                ? write(new ClusterIdRecord(
+                        image.clusterId(), image.balancesByDefault(), Identifiers.random(random), null))
                 : Outcome.read(null);
     }
 

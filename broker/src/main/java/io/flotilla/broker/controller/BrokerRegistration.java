@@ -74,11 +74,15 @@ final class BrokerRegistration {
         }
         List<MachineRecord> records = new ArrayList<>();
         String clusterId = state.clusterId;
+        String foundingId = state.foundingId;
         if (clusterId == null) {
             String given = givenClusterId(request);
             clusterId = given == null ? Identifiers.text(Identifiers.random(random)) : given;
-            records.add(
-                    RecordType.encode(new ClusterIdRecord(clusterId, request.clusterId() == null, Message.ZERO_UUID)));
+            if (given != null && request.clusterId() == null) {
+                foundingId = Identifiers.text(Identifiers.random(random));
+            }
+            records.add(RecordType.encode(
+                    new ClusterIdRecord(clusterId, request.clusterId() == null, Message.ZERO_UUID, foundingId)));
             if (request.clusterId() != null) {
                 records.addAll(beginAnew());
             }
@@ -112,6 +116,7 @@ final class BrokerRegistration {
                 records,
                 RegisterBrokerResponse.builder()
                         .clusterId(clusterId)
+                        .foundingId(foundingId)
                         .brokers(addresses())
                         .build());
     }

@@ -57,6 +57,7 @@ import io.flotilla.broker.tier.restore.SchemaMerge;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ClusterIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,7 @@ public final class BrokerParts {
     private Component components;
     private HandlerTable handlers;
 
-    private volatile String clusterId;
+    private volatile ClusterIdentity cluster;
 
     /** @throws IOException when a log directory cannot be used; the message says which and why */
     public static BrokerParts open(BrokerConfig config, Environment machine, Metrics metrics, Rules rules)
@@ -164,14 +165,14 @@ public final class BrokerParts {
         metrics.memory.follow(environment.memory().pools());
         this.quotas = new Quotas(quotaWindows(config), environment.clock(), metrics);
         this.directories = directories;
-        this.clusterId = directories.clusterId();
+        this.cluster = new ClusterIdentity(directories.clusterId(), directories.foundingId());
         this.incarnation = environment.random().newGenerator().nextLong();
         int nodeId = config.nodeId();
         this.counters =
                 new DirectoryCounters(directories, incarnation, environment.clock(), this::rollbacks, () -> peerLinks()
                         .publishStamps());
         PeerIdentity identity = new PeerIdentity(
-                nodeId, incarnation, this::clusterId, Feature.FORMAT.highest(), this::formatVersion, counters, clock);
+                nodeId, incarnation, () -> cluster, Feature.FORMAT.highest(), this::formatVersion, counters, clock);
         this.peers = new PeerLinks(identity, environment, metrics);
         this.shards = new Shards(
                 nodeId,
@@ -235,7 +236,7 @@ public final class BrokerParts {
                 directories.holdMetadata() || mayBeginMetadataAnew(),
                 loop,
                 peers,
-                () -> clusterId == null ? peers.callersCluster() : clusterId,
+                () -> clusterId() == null ? peers.callersCluster() : clusterId(),
                 this::metadataReplica);
     }
 
@@ -346,13 +347,13 @@ public final class BrokerParts {
     }
 
     /** The cluster has told its id: the log directories belong to it from now on. */
-    public void joinCluster(String id) {
-        clusterId = id;
+    public void joinCluster(ClusterIdentity joined) {
+        cluster = joined;
         directories
                 .working()
                 .forEach(directory -> environment.scheduler().blocking().execute(() -> {
                     try {
-                        directory.joinCluster(id);
+                        directory.joinCluster(joined.id(), joined.foundingId());
                     } catch (IOException e) {
                         LOG.error("Failed to record the cluster id in {}", directory.path(), e);
                     }
@@ -443,7 +444,7 @@ public final class BrokerParts {
     }
 
     String clusterId() {
-        return clusterId;
+        return cluster.id();
     }
 
     public LogDirectories directories() {

@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -42,8 +43,8 @@ public final class Registration {
         this.support = components.writesTables() ? served.writingTables() : served;
     }
 
-    /** Asks until there is an answer; completes with the id of the cluster. */
-    public CompletableFuture<String> ask() {
+    /** Asks until there is an answer; completes with the identity of the cluster. */
+    public CompletableFuture<ClusterIdentity> ask() {
         asking = true;
         HostPort advertised = config.advertised();
         RegisterBrokerRequest request = RegisterBrokerRequest.builder()
@@ -65,13 +66,16 @@ public final class Registration {
                 .configuredClusterId(config.get(BrokerProperties.CLUSTER_ID))
                 .build();
         BrokerRegistrar registrar = new BrokerRegistrar(parts.metadataLoop(), parts.controller(), request);
-        return registrar.register().whenComplete((clusterId, failure) -> {
-            asking = false;
-            addresses.introduce(registrar.brokers());
-            if (failure != null) {
-                onRefusal.accept(failure.getMessage());
-            }
-        });
+        return registrar
+                .register()
+                .thenApply(id -> new ClusterIdentity(id, registrar.foundingId()))
+                .whenComplete((cluster, failure) -> {
+                    asking = false;
+                    addresses.introduce(registrar.brokers());
+                    if (failure != null) {
+                        onRefusal.accept(failure.getMessage());
+                    }
+                });
     }
 
     /** Asks again if the cluster knows something else, or may. To be called now and then once it has answered. */

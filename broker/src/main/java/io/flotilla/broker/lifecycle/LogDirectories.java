@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -215,8 +216,17 @@ public final class LogDirectories {
 
     /** The cluster that the directories belong to, or null when none of them knows. */
     public String clusterId() {
+        return firstKnown(MetaProperties::clusterId);
+    }
+
+    /** That cluster's founding id, or null. */
+    public String foundingId() {
+        return firstKnown(MetaProperties::foundingId);
+    }
+
+    private String firstKnown(Function<MetaProperties, String> part) {
         return opened.stream()
-                .map(directory -> directory.identity().clusterId())
+                .map(directory -> part.apply(directory.identity()))
                 .filter(id -> id != null)
                 .findFirst()
                 .orElse(null);

@@ -58,6 +58,9 @@ public final class MetadataState {
     public long offset = -1;
     public String clusterId;
 
+    /** Null unless {@code cluster.id} chose the cluster's id. It never changes to another value. */
+    public String foundingId;
+
     /** See {@link MetadataImage#backupId}. */
     UUID backupId = Message.ZERO_UUID;
 
@@ -165,6 +168,7 @@ public final class MetadataState {
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();
             backupId = id.backupId();
+            foundingId = id.foundingId() == null ? foundingId : id.foundingId();
             balancesByDefault = id.balances();
         } else if (message instanceof ClusterBrokerStateRecord broker) {
             balance = balance.with(broker);

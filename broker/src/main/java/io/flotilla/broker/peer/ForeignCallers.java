@@ -1,6 +1,7 @@
 package io.flotilla.broker.peer;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.wire.message.ClusterIdentity;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -17,34 +18,33 @@ final class ForeignCallers {
     private final Clock clock;
     private final Map<Integer, Call> calls = new TreeMap<>();
 
-    private record Call(String clusterId, long nanos) {}
+    private record Call(ClusterIdentity cluster, long nanos) {}
 
     ForeignCallers(Clock clock) {
         this.clock = clock;
     }
 
     /** Notes a refused handshake, and logs the first of a series. */
-    synchronized void refused(int nodeId, String clusterId, String ownClusterId) {
+    synchronized void refused(int nodeId, ClusterIdentity cluster, ClusterIdentity own) {
         expire();
         if (calls.size() >= MAX_CALLERS && !calls.containsKey(nodeId)) {
             return;
         }
-        Call call = new Call(clusterId.replaceAll("\\P{Graph}", "?"), clock.nanoTime());
-        if (calls.put(nodeId, call) == null) {
+        if (calls.put(nodeId, new Call(cluster, clock.nanoTime())) == null) {
             LOG.error(
                     "The brokers belong to different clusters: this one to cluster {}, and broker {} to cluster {}."
                             + " Wipe no disk; see docs/operate/recovery.md#the-cluster-has-split",
-                    ownClusterId,
+                    own,
                     nodeId,
-                    call.clusterId());
+                    cluster);
         }
     }
 
-    /** Returns their cluster ids by node id. */
-    synchronized Map<Integer, String> clusters() {
+    /** Returns their clusters by node id. */
+    synchronized Map<Integer, ClusterIdentity> clusters() {
         expire();
-        Map<Integer, String> clusters = new TreeMap<>();
-        calls.forEach((nodeId, call) -> clusters.put(nodeId, call.clusterId()));
+        Map<Integer, ClusterIdentity> clusters = new TreeMap<>();
+        calls.forEach((nodeId, call) -> clusters.put(nodeId, call.cluster()));
         return clusters;
     }
 

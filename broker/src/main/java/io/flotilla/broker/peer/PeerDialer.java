@@ -6,6 +6,7 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.TlsContext;
 import io.flotilla.log.counter.DirectoryStamp;
+import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
 import java.net.InetSocketAddress;
@@ -56,8 +57,10 @@ record PeerDialer(
 
     /** The next handshake of a connection. */
     PeerHelloRequest.Builder hello(PeerLogin login) {
+        ClusterIdentity cluster = identity.cluster().get();
         return login.addTo(PeerHelloRequest.builder())
-                .clusterId(identity.clusterId().get())
+                .clusterId(cluster.id())
+                .foundingId(cluster.foundingId())
                 .nodeId(identity.nodeId())
                 .incarnation(identity.incarnation())
                 .calledId(nodeId);

@@ -1,6 +1,7 @@
 package io.flotilla.broker.peer;
 
 import io.flotilla.broker.clock.ClusterClock;
+import io.flotilla.wire.message.ClusterIdentity;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -9,7 +10,7 @@ import java.util.function.Supplier;
  *
  * @param nodeId unique in the cluster
  * @param incarnation another one for each start of the process
- * @param clusterId the cluster's id, or null until it is known; asked at every greeting, from any thread
+ * @param cluster as far as it is known; asked at every greeting, from any thread
  * @param highestFormat the highest format version that this broker reads
  * @param clusterFormat the cluster's format version as far as this broker knows it; called from any thread
  * @param stamps shows that this broker's log directories have not been rolled back
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 public record PeerIdentity(
         int nodeId,
         long incarnation,
-        Supplier<String> clusterId,
+        Supplier<ClusterIdentity> cluster,
         int highestFormat,
         IntSupplier clusterFormat,
         StampExchange stamps,

@@ -5,6 +5,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
 import java.util.List;
@@ -123,7 +124,7 @@ final class PeerReception {
             // Gone without a word, or given up by the same process. Nobody waits for the network to give up too.
             before.close();
         }
-        if (hello.clusterId() != null && identity.clusterId().get() == null) {
+        if (hello.clusterId() != null && identity.cluster().get().id() == null) {
             callersCluster = hello.clusterId();
         }
         List<DirectoryStamp> stamps = hello.stamps().stream()
@@ -202,7 +203,7 @@ final class PeerReception {
     }
 
     ClusterIds clusterIds() {
-        return new ClusterIds(identity.clusterId().get(), foreign.clusters());
+        return new ClusterIds(identity.cluster().get(), foreign.clusters());
     }
 
     /** Those who were let in, and live. */
@@ -241,12 +242,13 @@ final class PeerReception {
     }
 
     private Rejected refusal(PeerHelloRequest hello) {
-        String clusterId = identity.clusterId().get();
-        if (clusterId != null && hello.clusterId() != null && !clusterId.equals(hello.clusterId())) {
-            foreign.refused(hello.nodeId(), hello.clusterId(), clusterId);
+        ClusterIdentity own = identity.cluster().get();
+        ClusterIdentity callers = new ClusterIdentity(hello.clusterId(), hello.foundingId());
+        if (own.conflictsWith(callers)) {
+            foreign.refused(hello.nodeId(), callers, own);
             return new Rejected(
                     ErrorCode.INCONSISTENT_CLUSTER_ID,
-                    "this is cluster " + clusterId + ", the caller belongs to cluster " + hello.clusterId());
+                    "this is cluster " + own + ", the caller belongs to cluster " + callers);
         }
         if (hello.nodeId() == identity.nodeId()) {
             boolean self = hello.incarnation() == identity.incarnation();

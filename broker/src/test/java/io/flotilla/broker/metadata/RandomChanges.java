@@ -79,7 +79,10 @@ final class RandomChanges {
         return switch (random.nextInt(17)) {
             case 0 ->
                 new ClusterIdRecord(
-                        "cluster-" + random.nextInt(9), random.nextBoolean(), new UUID(0, random.nextInt(3)));
+                        "cluster-" + random.nextInt(9),
+                        random.nextBoolean(),
+                        new UUID(0, random.nextInt(3)),
+                        "founding");
             case 1 -> new ClusterVotersRecord(someBrokers());
             case 2 -> new ClusterProducerIdsRecord(random.nextLong(1L << 40));
             case 3 -> state.features.with(Map.of(Feature.FORMAT, 2)).toRecord();

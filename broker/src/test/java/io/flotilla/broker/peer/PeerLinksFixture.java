@@ -14,6 +14,7 @@ import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.frame.Frames;
+import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.ForwardRequest;
 import io.flotilla.wire.message.ForwardResponse;
 import io.flotilla.wire.message.RequestHeader;
@@ -81,7 +82,7 @@ abstract class PeerLinksFixture {
             PeerIdentity identity = new PeerIdentity(
                     nodeId,
                     incarnation,
-                    () -> clusterId,
+                    () -> new ClusterIdentity(clusterId, null),
                     highestFormat,
                     () -> clusterFormat,
                     new NoStamps(),

@@ -16,6 +16,7 @@ import io.flotilla.broker.net.NettyScheduler;
 import io.flotilla.broker.net.NetworkLimits;
 import io.flotilla.testing.Await;
 import io.flotilla.testing.NoLeaks;
+import io.flotilla.wire.message.ClusterIdentity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
@@ -65,7 +66,7 @@ class PeerLinksOverSocketsTest {
                     new PeerIdentity(
                             nodeId,
                             nodeId * 11L,
-                            () -> null,
+                            () -> new ClusterIdentity(null, null),
                             1,
                             () -> 1,
                             new NoStamps(),

@@ -97,9 +97,7 @@ public final class ClusterInspector {
                 .flatMap(this::balance);
         return new ClusterState(
                 cluster.clusterId(),
-                ClusterSplit.in(Stream.concat(
-                                answers.values().stream().map(report -> report.replicas), foreign.values().stream())
-                        .toList()),
+                ClusterSplit.in(replicaReports()),
                 brokers,
                 links,
                 metadata,
@@ -127,13 +125,9 @@ public final class ClusterInspector {
         BrokerSurvey<BrokerReport> survey =
                 BrokerSurvey.of(client, unasked, probe -> new BrokerReport(client, probe, brief));
         unasked.forEach(broker -> foreign.remove(broker.brokerId()));
-        survey.answers().forEach((id, report) -> {
-            if (ClusterSplit.isForeign(report.replicas, cluster.clusterId())) {
-                foreign.put(id, report.replicas);
-            } else {
-                answers.put(id, report);
-            }
-        });
+        answers.putAll(survey.answers());
+        ClusterSplit.foreign(client, replicaReports()).forEach(report -> foreign.put(report.brokerId(), report));
+        answers.keySet().removeAll(foreign.keySet());
         answers.keySet().retainAll(registered.keySet());
         failures.putAll(survey.failures());
         for (ClientException failure : failures.values()) {
@@ -141,6 +135,11 @@ public final class ClusterInspector {
                 throw failure;
             }
         }
+    }
+
+    private List<DescribeReplicasResponse> replicaReports() {
+        return Stream.concat(answers.values().stream().map(report -> report.replicas), foreign.values().stream())
+                .toList();
     }
 
     /** Asks the broker with the newest metadata, or else the bootstrap broker. */

@@ -1,12 +1,16 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.Amounts;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.ClusterIdentity;
+import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -15,30 +19,43 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Brokers that call each other, or answer at each other's addresses, but belong to different clusters.
  *
- * @param brokers by cluster id; at least two entries
+ * @param brokers by cluster; at least two entries
  */
 @NullMarked
-public record ClusterSplit(SortedMap<String, SortedSet<Integer>> brokers) {
+public record ClusterSplit(Map<ClusterIdentity, SortedSet<Integer>> brokers) {
     public static final String ADVICE =
             "Wipe no disk: if empty brokers founded a second cluster, the others have the only"
                     + " copy of the data. See docs/operate/recovery.md#the-cluster-has-split.";
 
     static Optional<ClusterSplit> in(Collection<DescribeReplicasResponse> reports) {
-        SortedMap<String, SortedSet<Integer>> brokers = new TreeMap<>();
-        BiConsumer<String, Integer> add = (cluster, broker) ->
+        Map<ClusterIdentity, SortedSet<Integer>> brokers = new HashMap<>();
+        BiConsumer<ClusterIdentity, Integer> add = (cluster, broker) ->
                 brokers.computeIfAbsent(cluster, id -> new TreeSet<>()).add(broker);
         for (DescribeReplicasResponse report : reports) {
-            if (report.clusterId() != null) {
-                add.accept(report.clusterId(), report.brokerId());
-            }
-            report.foreignCallers().forEach(caller -> add.accept(caller.clusterId(), caller.brokerId()));
+            add.accept(clusterOf(report), report.brokerId());
+            report.foreignCallers()
+                    .forEach(caller -> add.accept(
+                            new ClusterIdentity(caller.clusterId(), caller.foundingId()), caller.brokerId()));
         }
-        return brokers.size() > 1 ? Optional.of(new ClusterSplit(brokers)) : Optional.empty();
+        List<ClusterIdentity> seen = List.copyOf(brokers.keySet());
+        brokers.keySet().removeIf(cluster -> seen.stream().noneMatch(cluster::conflictsWith));
+        return brokers.isEmpty() ? Optional.empty() : Optional.of(new ClusterSplit(brokers));
     }
 
-    /** Whether a report is known to come from another cluster than this one, whose id is empty if unknown. */
-    static boolean isForeign(DescribeReplicasResponse report, String clusterId) {
-        return report.clusterId() != null && !clusterId.isEmpty() && !clusterId.equals(report.clusterId());
+    /** Returns the reports from another cluster than the bootstrap broker's. Asks that broker only if there is a split. */
+    static List<DescribeReplicasResponse> foreign(KafkaClient client, Collection<DescribeReplicasResponse> reports) {
+        if (in(reports).isEmpty()) {
+            return List.of();
+        }
+        ClusterIdentity own =
+                clusterOf(client.call(new DescribeReplicasRequest(List.of(), true), DescribeReplicasResponse.class));
+        return reports.stream()
+                .filter(report -> own.conflictsWith(clusterOf(report)))
+                .toList();
+    }
+
+    private static ClusterIdentity clusterOf(DescribeReplicasResponse report) {
+        return new ClusterIdentity(report.clusterId(), report.foundingId());
     }
 
     /** Whether a broker with this id is in any of the clusters. */

@@ -57,17 +57,15 @@ public final class ReplicaReports {
     private Survey ask(List<DescribeReplicasRequest.Topic> topics) {
         DescribeReplicasRequest request = new DescribeReplicasRequest(topics, false);
         SortedMap<Integer, Report> reports = new TreeMap<>();
-        DescribeClusterResponse cluster = describeCluster();
         BrokerSurvey<DescribeReplicasResponse> survey =
-                BrokerSurvey.of(client, cluster.brokers(), probe -> describe(client, probe, request));
-        survey.answers()
-                .forEach((id, response) -> reports.put(
-                        id,
-                        ClusterSplit.isForeign(response, cluster.clusterId())
-                                ? new Report.Unreachable(
-                                        "the broker at its address belongs to another cluster, " + response.clusterId(),
-                                        true)
-                                : new Report.Answered(response)));
+                BrokerSurvey.of(client, registered(), probe -> describe(client, probe, request));
+        survey.answers().forEach((id, response) -> reports.put(id, new Report.Answered(response)));
+        for (DescribeReplicasResponse foreign :
+                ClusterSplit.foreign(client, survey.answers().values())) {
+            reports.put(
+                    foreign.brokerId(),
+                    new Report.Unreachable("the broker at its address belongs to another cluster", true));
+        }
         survey.failures().forEach((id, failure) -> {
             if (failure.isDenial()) {
                 // The broker is there: reporting it as unreachable would suggest a recovery.
@@ -81,13 +79,11 @@ public final class ReplicaReports {
     /** The address of every registered broker, alive or not. */
     public SortedMap<Integer, HostPort> brokers() {
         SortedMap<Integer, HostPort> brokers = new TreeMap<>();
-        describeCluster()
-                .brokers()
-                .forEach(broker -> brokers.put(broker.brokerId(), new HostPort(broker.host(), broker.port())));
+        registered().forEach(broker -> brokers.put(broker.brokerId(), new HostPort(broker.host(), broker.port())));
         return brokers;
     }
 
-    private DescribeClusterResponse describeCluster() {
+    private List<DescribeClusterResponse.Broker> registered() {
         DescribeClusterRequest request = DescribeClusterRequest.builder()
                 .endpointType((byte) 1)
                 .includeFencedBrokers(true)
@@ -98,7 +94,7 @@ public final class ReplicaReports {
                 "asking for the brokers",
                 response.errorMessage(),
                 Operation.DESCRIBE.onCluster());
-        return response;
+        return response.brokers();
     }
 
     /**

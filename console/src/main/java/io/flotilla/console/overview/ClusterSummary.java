@@ -61,7 +61,7 @@ public record ClusterSummary(
         public String tone() {
             return switch (state) {
                 case "up" -> "ok";
-                case "down", "cut off" -> "bad";
+                case "down", "cut off", "in another cluster" -> "bad";
                 case "unreachable" -> "warn";
                 default -> "info";
             };

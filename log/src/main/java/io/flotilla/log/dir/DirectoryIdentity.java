@@ -84,18 +84,18 @@ final class DirectoryIdentity {
 
     /** Gives the directory another id, as if a new one had come in its place. */
     void renew() throws IOException {
-        MetaProperties renewed =
-                new MetaProperties(identity.clusterId(), identity.nodeId(), idIfNew, identity.formatVersion());
+        MetaProperties renewed = new MetaProperties(
+                identity.clusterId(), identity.nodeId(), idIfNew, identity.formatVersion(), identity.foundingId());
         renewed.write(files, path);
         identity = renewed;
     }
 
     /** Notes which cluster the directory belongs to, if that is not known yet. */
-    void joinCluster(String clusterId) throws IOException {
+    void joinCluster(String clusterId, String foundingId) throws IOException {
         refuseOtherCluster(identity.clusterId(), clusterId);
         if (identity.clusterId() == null) {
-            MetaProperties joined =
-                    new MetaProperties(clusterId, identity.nodeId(), identity.directoryId(), identity.formatVersion());
+            MetaProperties joined = new MetaProperties(
+                    clusterId, identity.nodeId(), identity.directoryId(), identity.formatVersion(), foundingId);
             joined.write(files, path);
             identity = joined;
         }
@@ -112,7 +112,11 @@ final class DirectoryIdentity {
         try {
             if (identity.formatVersion() < formatVersion) {
                 MetaProperties raised = new MetaProperties(
-                        identity.clusterId(), identity.nodeId(), identity.directoryId(), formatVersion);
+                        identity.clusterId(),
+                        identity.nodeId(),
+                        identity.directoryId(),
+                        formatVersion,
+                        identity.foundingId());
                 raised.write(files, path);
                 identity = raised;
             }

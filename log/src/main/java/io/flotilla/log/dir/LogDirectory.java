@@ -212,8 +212,8 @@ public final class LogDirectory {
      * time learns the cluster's id only once it has joined. From then on the directory is refused to other clusters. Does
      * nothing when the id is the one known already.
      */
-    public void joinCluster(String clusterId) throws IOException {
-        identity.joinCluster(clusterId);
+    public void joinCluster(String clusterId, String foundingId) throws IOException {
+        identity.joinCluster(clusterId, foundingId);
     }
 
     /**

@@ -16,8 +16,9 @@ import java.util.UUID;
  * @param nodeId the broker
  * @param directoryId the directory itself, chosen when it was first used
  * @param formatVersion the newest format that files in the directory may have; 1 or more
+ * @param foundingId tells apart clusters with the same configured id; null in other clusters
  */
-public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int formatVersion) {
+public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int formatVersion, String foundingId) {
     /** Name of the file. */
     public static final String FILE = "meta.properties";
 
@@ -30,6 +31,10 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
             # For Kafka's tools:
             version:1
             """;
+
+    public MetaProperties(String clusterId, int nodeId, UUID directoryId, int formatVersion) {
+        this(clusterId, nodeId, directoryId, formatVersion, null);
+    }
 
     /** The identity of a directory of format version 1. */
     public MetaProperties(String clusterId, int nodeId, UUID directoryId) {
@@ -57,7 +62,8 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
                     values.get("cluster.id"),
                     Integer.parseInt(PropertyLines.required(values, "node.id")),
                     Ids.parse(PropertyLines.required(values, "directory.id")),
-                    Integer.parseInt(version)));
+                    Integer.parseInt(version),
+                    values.get("founding.id")));
         } catch (IllegalArgumentException e) {
             throw new LogDirectoryException(file + ": " + e.getMessage());
         }
@@ -67,7 +73,8 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
     public void write(FileSystem files, Path directory) throws IOException {
         String text = (formatVersion == 1 ? "version=1\n" : LATER_VERSION.formatted(formatVersion))
                 + "node.id=%d\ndirectory.id=%s\n".formatted(nodeId, Ids.format(directoryId))
-                + (clusterId == null ? "" : "cluster.id=" + clusterId + "\n");
+                + (clusterId == null ? "" : "cluster.id=" + clusterId + "\n")
+                + (foundingId == null ? "" : "founding.id=" + foundingId + "\n");
         SmallFiles.replace(files, directory.resolve(FILE), text);
     }
 }

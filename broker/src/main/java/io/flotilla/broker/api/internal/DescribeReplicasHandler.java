@@ -98,9 +98,13 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         .peers(peers(image, silences))
                         .replicas(described)
                         .omitted(asked.size() - described.size())
-                        .clusterId(clusters.own())
+                        .clusterId(clusters.own().id())
+                        .foundingId(clusters.own().foundingId())
                         .foreignCallers(clusters.foreign().entrySet().stream()
-                                .map(caller -> new ForeignCaller(caller.getKey(), caller.getValue()))
+                                .map(caller -> new ForeignCaller(
+                                        caller.getKey(),
+                                        caller.getValue().id(),
+                                        caller.getValue().foundingId()))
                                 .toList())
                         .build());
     }

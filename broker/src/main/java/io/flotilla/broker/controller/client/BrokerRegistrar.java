@@ -28,6 +28,7 @@ public final class BrokerRegistrar {
     private final RegisterBrokerRequest request;
     private final CompletableFuture<String> registered = new CompletableFuture<>();
     private List<RegisterBrokerResponse.Broker> brokers = List.of();
+    private String foundingId;
     private long retryMs = FIRST_RETRY_MS;
     private int duplicates;
     private String lastProblem;
@@ -54,6 +55,11 @@ public final class BrokerRegistrar {
         return brokers;
     }
 
+    /** The cluster's founding id once registered; null if it has none. */
+    public String foundingId() {
+        return foundingId;
+    }
+
     private void attempt() {
         controller
                 .<RegisterBrokerResponse>ask(ApiKey.REGISTER_BROKER, request)
@@ -72,6 +78,7 @@ public final class BrokerRegistrar {
         boolean leaderFailed = error == ErrorCode.UNKNOWN_SERVER_ERROR;
         if (error == ErrorCode.NONE) {
             brokers = response.brokers();
+            foundingId = response.foundingId();
             registered.complete(response.clusterId());
         } else if (stillAlive || leaderFailed || error.isRetriable()) {
             retry(response.errorMessage());

@@ -9,6 +9,7 @@ import io.flotilla.broker.replica.TestTransactions;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.raft.core.Role;
 import io.flotilla.testing.NoLeaks;
+import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.Peer;
@@ -51,7 +52,7 @@ class DescribeReplicasHandlerTest {
                 cluster.broker(broker).replicas(),
                 cluster.broker(broker).shards(),
                 cluster.loop,
-                () -> new ClusterIds("cluster", Map.of()));
+                () -> new ClusterIds(new ClusterIdentity("cluster", null), Map.of()));
         return client.ask(handler, 0, request).join();
     }
 
