@@ -120,7 +120,7 @@ class SpaceShortageTest {
         fixture.disk.setCapacity(1 << 30);
         fixture.directory.upkeep(4 << 20);
 
-        fixture.disk.setCapacity(fixture.disk.totalSpace(LogFixture.ROOT) - fixture.disk.freeSpace(LogFixture.ROOT));
+        takeFreeSpace();
         append();
         fixture.tasks.runAll();
         assertThat(fixture.durable).isEmpty();
@@ -129,13 +129,31 @@ class SpaceShortageTest {
         assertThat(fixture.durable).containsExactly(1L);
         assertThat(fixture.directory.isShortOfSpace()).isTrue();
 
+        for (int second = 0; second < 60; second++) {
+            takeFreeSpace();
+            fixture.directory.upkeep(4 << 20);
+        }
         fixture.kill();
-        fixture.disk.setCapacity(fixture.disk.totalSpace(LogFixture.ROOT) - fixture.disk.freeSpace(LogFixture.ROOT));
+        takeFreeSpace();
         fixture.open();
         append();
         fixture.tasks.runAll();
         assertThat(fixture.log.durableIndex()).isEqualTo(2);
         fixture.close();
+    }
+
+    @Test
+    void theBallastReturnsBeforeTheReserveDoes() throws IOException {
+        fixture.open();
+        fixture.disk.setCapacity(32 << 20);
+        long free = fixture.disk.freeSpace(LogFixture.ROOT);
+        fixture.directory.upkeep(128 << 20);
+        assertThat(free - fixture.disk.freeSpace(LogFixture.ROOT)).isGreaterThan(1_000_000);
+        fixture.close();
+    }
+
+    private void takeFreeSpace() {
+        fixture.disk.setCapacity(fixture.disk.totalSpace(LogFixture.ROOT) - fixture.disk.freeSpace(LogFixture.ROOT));
     }
 
     @Test

@@ -213,7 +213,7 @@ public final class FlotillaCluster implements AutoCloseable {
 
     /**
      * Like {@link #fillDisk(int)}, but leaves some space. Within a second of having less than {@code log.dir.min.free.bytes}, a broker
-     * refuses new records as a leader, but goes on as a follower.
+     * takes no new records, as a leader or as a follower.
      *
      * @param freeBytes by how many bytes its files may still grow, 0 or more; deleting files gives none back
      */

@@ -109,10 +109,13 @@ final class HealthCommand implements Callable<Integer> {
             out().println("Do not stop broker " + broker + " now: could not check "
                     + state.unread().get(0));
         } else {
+            boolean full =
+                    Health.of(state).findings().stream().anyMatch(finding -> finding.kind() == Finding.Kind.DISK_FULL);
             out().printf(
-                            "Do not stop broker %d now: %s would have too few in-sync replicas%s (%s)%n",
+                            "Do not stop broker %d now: %s would have too few in-sync replicas%s%s (%s)%n",
                             broker,
                             state.count(check.partitions()),
+                            full ? " with free space" : "",
                             state.links().connectsAll(state.running()) ? "" : " that reach each other",
                             some(check.partitions()));
         }

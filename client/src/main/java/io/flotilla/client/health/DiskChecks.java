@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 final class DiskChecks {
     private static final double MIN_FREE_SHARE = 0.1;
 
+    private static final long MIN_RESTART_BYTES = 1 << 20;
+
     private DiskChecks() {}
 
     static Stream<Finding> disks(ClusterState cluster) {
@@ -52,6 +54,13 @@ final class DiskChecks {
             return Stream.of(new Finding(Kind.DISK_FILLING, message));
         }
         return runsOut && !growing.isEmpty() ? Stream.of(new Finding(Kind.DISK_FORECAST, message)) : Stream.empty();
+    }
+
+    /** Why a broker might not return from a stop. Releasing ballast would have freed more, so little of it is left. */
+    static Stream<String> restartObstacles(ClusterState cluster, int id) {
+        return cluster.brokers().stream().filter(broker -> broker.id() == id).flatMap(broker -> broker.disks().stream()
+                .filter(disk -> disk.freeBytes() < MIN_RESTART_BYTES && isFull(broker, disk))
+                .map(disk -> name(broker, disk) + " may have too little free space for a restart"));
     }
 
     private static boolean isFull(Broker broker, Disk disk) {

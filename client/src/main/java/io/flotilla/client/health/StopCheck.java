@@ -6,6 +6,7 @@ import io.flotilla.client.admin.Reachability;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Whether one broker can be stopped now. The answer is for one broker at a time: stopping it changes the answer for the others.
@@ -21,7 +22,12 @@ public record StopCheck(int broker, boolean safe, List<String> partitions, List<
         Map<Integer, Set<String>> full = DiskChecks.fullReplicas(cluster);
         List<String> needing = PartitionChecks.names(
                 cluster.groups(), partition -> alive && needs(partition, broker, cluster.links(), full));
-        List<String> obstacles = alive ? ListenerChecks.restartObstacles(cluster, broker) : List.of();
+        List<String> obstacles = alive
+                ? Stream.concat(
+                                ListenerChecks.restartObstacles(cluster, broker).stream(),
+                                DiskChecks.restartObstacles(cluster, broker))
+                        .toList()
+                : List.of();
         return new StopCheck(
                 broker,
                 needing.isEmpty() && obstacles.isEmpty() && cluster.unread().isEmpty(),

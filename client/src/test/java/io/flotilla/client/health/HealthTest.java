@@ -161,6 +161,11 @@ class HealthTest {
         disks.add(new Disk("/full", false, false, 1 << 30, 100 << 20, DiskForecast.UNKNOWN));
         reports.add(open().problem(ReplicaCodes.shortOfSpace("/full")).build());
         assertThat(stoppable(partition(2, "123", "123", 1))).containsExactly(1, 4);
+
+        disks.set(0, new Disk("/full", false, false, 1 << 30, 0, DiskForecast.UNKNOWN));
+        assertThat(StopCheck.of(cluster(), 1).safe())
+                .as("without space to restart")
+                .isFalse();
     }
 
     @Test

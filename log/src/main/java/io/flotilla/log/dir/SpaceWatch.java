@@ -24,10 +24,18 @@ final class SpaceWatch {
     /** For a log's indexes, snapshot and next segment. */
     private static final long BALLAST_BYTES_PER_LOG = 32 << 10;
 
+    /** A program that is still writing takes whatever is released, so give it time to fail. */
+    private static final int CHECKS_BETWEEN_RELEASES = 5;
+
     private final FileSystem files;
     private final Path directory;
     private final Flusher flusher;
     private final Ballast ballast;
+    private int checksUntilRelease;
+
+    /** The ballast that only the next start may release: an eighth of its largest size at a release. */
+    private long restartBytes;
+
     private volatile boolean low;
     private volatile long free;
     private volatile long reserve;
@@ -46,7 +54,7 @@ final class SpaceWatch {
     void open() throws IOException {
         measure();
         if (free < MIN_WORKING_BYTES) {
-            releaseBallast();
+            releaseBallast(0);
         }
     }
 
@@ -59,9 +67,16 @@ final class SpaceWatch {
     void check(long minFreeBytes, int logs, boolean recovered) throws IOException {
         reserve = minFreeBytes;
         measure();
+        checksUntilRelease = Math.max(0, checksUntilRelease - 1);
         try {
-            if (!recovered || flusher.isFull() || free < Math.min(MIN_WORKING_BYTES, reserve / 8)) {
-                releaseBallast();
+            if (!recovered) {
+                releaseBallast(0);
+            } else if (flusher.isFull() || free < Math.min(MIN_WORKING_BYTES, reserve / 8)) {
+                if (checksUntilRelease == 0) {
+                    restartBytes = Math.max(restartBytes, ballast.bytes() / 8);
+                    releaseBallast(restartBytes);
+                    checksUntilRelease = CHECKS_BETWEEN_RELEASES;
+                }
             } else if (reserve > 0) {
                 growBallast(logs);
             }
@@ -93,10 +108,10 @@ final class SpaceWatch {
     }
 
     /** Keeps half, because the program that filled the disk may take this space too. */
-    private void releaseBallast() throws IOException {
+    private void releaseBallast(long minKeptBytes) throws IOException {
         long bytes = ballast.bytes();
-        if (bytes > 0) {
-            long kept = bytes > MIN_WORKING_BYTES ? bytes / 2 : 0;
+        if (bytes > minKeptBytes) {
+            long kept = Math.max(minKeptBytes, bytes > MIN_WORKING_BYTES ? bytes / 2 : 0);
             ballast.resize(kept);
             LOG.warn(
                     "The disk of {} is full: released {} bytes of ballast for deletions and restarts, and kept {}",
@@ -117,7 +132,7 @@ final class SpaceWatch {
         long target = Math.min(steps * BALLAST_STEP_BYTES, Math.min(reserve / 2, total / 32));
         long bytes = ballast.bytes();
         long growth = Math.min(target - bytes, BALLAST_STEP_BYTES);
-        if (growth > 0 && unclaimedBytes() - growth >= reserve / 2) {
+        if (growth > 0 && unclaimedBytes() - growth >= Math.min(reserve / 2, 2 * BALLAST_STEP_BYTES)) {
             ballast.resize(bytes + growth);
             measure();
         }
