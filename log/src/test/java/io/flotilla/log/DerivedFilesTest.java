@@ -2,6 +2,7 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardState;
@@ -117,6 +118,30 @@ class DerivedFilesTest {
             }
             fixture.close();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0{20}.log", "0{20}.log|.*snapshot"})
+    void aSegmentThatReturnsAfterTheLogStartMovedIsQuarantined(String moved) throws IOException {
+        Stopped log = new Stopped(false, false, false);
+        Path oldest = SegmentFiles.log(log.fixture.path(), 0);
+        byte[] content = SmallFiles.read(log.fixture.disk, oldest);
+        for (String name : log.names) {
+            if (name.matches(moved)) {
+                log.apply(Fault.DELETED, name);
+            }
+        }
+        log.assertOpensFrom(log.segments.get(1), "without the segment");
+        log.fixture.open();
+        log.append("later", "v");
+        log.commitAll();
+        log.fixture.close();
+
+        SmallFiles.replace(log.fixture.disk, oldest, ByteBuffer.wrap(content));
+        log.fixture.open();
+
+        assertThat(SmallFiles.read(log.fixture.disk, Path.of(oldest + ".0.quarantine"))).isEqualTo(content);
+        log.fixture.close();
     }
 
     /** Covers each pair of trimmed, compacted and killed. */

@@ -1,5 +1,7 @@
 package io.flotilla.broker.lifecycle;
 
+import java.util.Collections;
+import java.util.HashMap;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PeerCopies;
@@ -53,8 +55,8 @@ final class RepairBeforeOpening {
     private final CompletableFuture<OpenResult.Opened> opened = new CompletableFuture<>();
     /** The brokers that answered in this round, but could not repair the spot. */
     private final Set<Integer> unhelpful = new HashSet<>();
-    /** Those of them that have no records before this log's oldest segment. */
-    private final Set<Integer> trimmed = new HashSet<>();
+    /** The start offsets of those whose logs start after the spot. */
+    private final Map<Integer, Long> laterStarts = new HashMap<>();
     /** Null until the log turns out to be corrupt. */
     private UnopenedLog log;
 
@@ -141,7 +143,20 @@ final class RepairBeforeOpening {
         return !id.equals(PartitionId.METADATA)
                 && spot.segment() < log.startOffset()
                 && !members().isEmpty()
-                && trimmed.containsAll(members());
+                && laterStarts.keySet().containsAll(members());
+    }
+
+    /** Gives up the segments that no replica has. */
+    private void trim() {
+        try {
+            log.keepFrom(Collections.min(laterStarts.values()));
+            losses = Losses.TRIMMED;
+            attempt();
+        } catch (ShortageException e) {
+            await(e, this::trim);
+        } catch (IOException e) {
+            opened.completeExceptionally(new UncheckedIOException(e));
+        }
     }
 
     private List<Integer> members() {
@@ -176,8 +191,7 @@ final class RepairBeforeOpening {
     private void fill(DamagedSpot spot, List<Integer> brokers, int next) {
         if (next == brokers.size()) {
             if (losses == Losses.DEFERRED && isMissingEverywhere(spot)) {
-                losses = Losses.TRIMMED;
-                attempt();
+                trim();
             } else if (spot.isCommitted()) {
                 considerBeginningAnew(spot);
             } else if (isOverdue || unhelpful.containsAll(members())) {
@@ -273,7 +287,7 @@ final class RepairBeforeOpening {
             return;
         }
         isMisfit = false;
-        trimmed.clear();
+        laterStarts.clear();
         unhelpful.clear();
         try {
             if (log == null) {
@@ -302,8 +316,8 @@ final class RepairBeforeOpening {
 
     private void put(DamagedSpot spot, PeerCopies.Entries entries, List<Integer> brokers, int next) {
         if (!entries.batches().isReadable()) {
-            if (entries.startOffset() >= log.startOffset()) {
-                trimmed.add(brokers.get(next));
+            if (entries.startOffset() > spot.offset()) {
+                laterStarts.put(brokers.get(next), entries.startOffset());
             }
             unhelpful.add(brokers.get(next));
             fill(spot, brokers, next + 1);

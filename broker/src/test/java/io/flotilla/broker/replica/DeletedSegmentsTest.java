@@ -1,5 +1,6 @@
 package io.flotilla.broker.replica;
 
+import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,21 @@ class DeletedSegmentsTest extends RecoveryFixture {
         cluster.await(() -> Stream.of(1, 2, 3).allMatch(id -> cluster.replica(id) != null));
 
         assertAllHave(records.subList(startOffset, records.size()));
+    }
+
+    @Test
+    void replicasThatLackDifferentSegmentsKeepAllThatOneHas() throws IOException {
+        List<String> records = fillSegments(3);
+        cluster.awaitEqualReplicas();
+        cluster.stopAll();
+        delete(1, "0{19}[024].log");
+        delete(2, "0{19}[02].log");
+        delete(3, "0{20}.log");
+
+        Stream.of(1, 2, 3).forEach(cluster::start);
+        cluster.await(() -> Stream.of(1, 2, 3).allMatch(id -> cluster.replica(id) != null));
+
+        assertAllHave(records.subList(2, records.size()));
     }
 
     private void delete(int broker, String pattern) throws IOException {

@@ -1,5 +1,6 @@
 package io.flotilla.log.recovery;
 
+import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
@@ -300,8 +301,11 @@ public final class Recovery {
             indexes.seal(segment);
         }
         for (long base : present) {
-            // Before the log's start, or within a segment that it was merged into.
-            if (base < state.active().baseOffset() && state.segments().startingAt(base) < 0) {
+            if (base < state.segments().get(0).baseOffset() && logFiles.has(LogFlag.TRIMMED)) {
+                new Quarantine(files, directory).keep(base);
+                notes.add("segment " + base + " lies below the log start, so it is kept as a " + Quarantine.SUFFIX + " file");
+            } else if (base < state.active().baseOffset() && state.segments().startingAt(base) < 0) {
+                // Before the log's start, or within a segment that it was merged into.
                 logFiles.dropSegment(base);
             }
         }

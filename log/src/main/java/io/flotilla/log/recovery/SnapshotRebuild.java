@@ -1,5 +1,6 @@
 package io.flotilla.log.recovery;
 
+import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;
@@ -80,6 +81,7 @@ public final class SnapshotRebuild {
             state.dropIndexes(state.lastIndex());
             state.producers().expire(nowMs, Long.MAX_VALUE, config.maxProducerIds(), state.lastIndex());
         }
+        logFiles.set(LogFlag.TRIMMED, true);
         logFiles.writeSnapshot(state.lastIndex(), state.snapshot().encode());
         LOG.error(
                 "{}: no intact snapshot lists the oldest segment, so the broker rebuilt one. Any records below offset {} are lost",

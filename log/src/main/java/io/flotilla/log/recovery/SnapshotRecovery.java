@@ -1,5 +1,6 @@
 package io.flotilla.log.recovery;
 
+import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.compact.CompactedScan;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
@@ -208,6 +209,7 @@ final class SnapshotRecovery {
         }
         if (state.manifest().latest().endOffset() < droppedBelow) {
             if (state.latestLogStart() < droppedBelow) {
+                logFiles.set(LogFlag.TRIMMED, true);
                 LOG.error(
                         "{}: offsets {} to {} are lost, because their segments are missing. The log now starts at offset {}",
                         directory.getFileName(),

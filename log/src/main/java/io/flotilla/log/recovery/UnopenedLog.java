@@ -86,6 +86,16 @@ public final class UnopenedLog {
                 .anyMatch(segment -> segment.baseOffset() == startOffset && segment.baseIndex() > index);
     }
 
+    /** Creates the first missing segment at or after an offset, empty. Recovery then trims only earlier ones, and has the rest repaired. */
+    public void keepFrom(long offset) throws IOException {
+        for (SegmentState segment : snapshot.segments()) {
+            if (segment.baseOffset() >= offset && segment.baseOffset() < startOffset) {
+                files.open(SegmentFiles.log(directory, segment.baseOffset()), FileSystem.Access.WRITE).close();
+                return;
+            }
+        }
+    }
+
     /** Returns the index up to which this log is known to be committed. */
     public long committedIndex() {
         return committedIndex;

@@ -17,6 +17,8 @@ public enum LogFlag {
     WRITE_CACHING("write-caching"),
     /** Acknowledged entries may be missing from the end, but term and vote are intact. The file holds the vote floor. */
     INCOMPLETE("incomplete"),
+    /** The log start has moved past missing segments. A segment below it may be one that an operator has put back. */
+    TRIMMED("trimmed"),
     /**
      * Others have a say in the group, or had one once, whatever this log may have lost since. Set for the cluster metadata, of which
      * nothing else tells.
