@@ -48,7 +48,9 @@ public interface FileSystem {
      * Identifies the file or directory that has this name now, as device and inode do; null if there is none. Where the system has no such
      * keys, a name always has the same one.
      */
-    Object fileKey(Path path) throws IOException;
+    default Object fileKey(Path path) throws IOException {
+        return exists(path) ? path : null;
+    }
 
     /** When a file was last written, in milliseconds since the epoch. */
     long lastModifiedMs(Path file) throws IOException;
