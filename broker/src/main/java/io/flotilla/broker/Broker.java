@@ -267,8 +267,8 @@ public final class Broker {
             giveUp("Log directory " + metadata.directory().path()
                     + " has failed, and it holds the cluster metadata. Repair"
                     + " or replace the disk, and restart this broker; or take the directory out of log.dirs");
-        } else if (parts.rollbacks().needsRestart()) {
-            giveUp("It opened its replicas before it learned that a log directory was rolled back. Start it again");
+        } else if (parts.rollbacks().stopReason() != null) {
+            giveUp(parts.rollbacks().stopReason());
         } else if (!readiness.isCurrent() && metadata != null && metadata.isFailed()) {
             giveUp("Its topics are unharmed, but its replica of the cluster metadata has stopped: "
                     + metadata.failure());
@@ -318,9 +318,7 @@ public final class Broker {
                             giveUp("Failed to reconcile log directories with cluster metadata: " + failure);
                         } else if (!stopping) {
                             readiness.current();
-                            // First the one by which logs were found to be wanted: what was deleted since is deleted as
-                            // a
-                            // replica is.
+                            // The settled image comes first, so that later deletions find their replicas.
                             apply(image);
                             apply(parts.metadata().image());
                             components.metadataLoaded();

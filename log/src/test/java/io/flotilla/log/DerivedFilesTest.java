@@ -2,7 +2,6 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardState;
@@ -21,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sole replica loses no record with a file that it can derive, and only their own records with its oldest segments. */
 class DerivedFilesTest {
@@ -140,7 +140,8 @@ class DerivedFilesTest {
         SmallFiles.replace(log.fixture.disk, oldest, ByteBuffer.wrap(content));
         log.fixture.open();
 
-        assertThat(SmallFiles.read(log.fixture.disk, Path.of(oldest + ".0.quarantine"))).isEqualTo(content);
+        assertThat(SmallFiles.read(log.fixture.disk, Path.of(oldest + ".0.quarantine")))
+                .isEqualTo(content);
         log.fixture.close();
     }
 

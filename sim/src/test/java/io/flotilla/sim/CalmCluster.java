@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.oracles.MetadataOracle;
@@ -22,6 +23,10 @@ import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +115,14 @@ final class CalmCluster {
         return added;
     }
 
+    /** Starts a stopped broker with another {@code controller.quorum.voters}. */
+    void restart(int id, String voters) {
+        SimBroker next = newBroker(id, voters);
+        next.disk().restore(broker(id).disk().snapshot());
+        brokers.set(id - 1, next);
+        next.start();
+    }
+
     private SimBroker newBroker(int id, String voters) {
         Map<String, String> properties = new TreeMap<>(Map.of(
                 "node.id",
@@ -193,6 +206,22 @@ final class CalmCluster {
                 .build();
         assertThat(ask(move, AlterPartitionReassignmentsResponse.class, AlterPartitionReassignmentsResponse::errorCode))
                 .isEqualTo(ErrorCode.NONE);
+    }
+
+    /** Commits one record, always with the same key. */
+    void append(Replica leader) {
+        RecordBatchBuilder batch = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT);
+        batch.append(-1, "key", "value");
+        await(CompletableFuture.completedFuture(batch.build()).thenComposeAsync(leader::append, leader.loop()));
+    }
+
+    /** Forces the metadata to continue from one broker's copy. */
+    void recoverMetadata(int survivor) {
+        Replica metadata = broker(survivor).broker().replicas().metadata();
+        var force = new ForceReplicaRequest(
+                metadata.id().topicId(), 0, metadata.term(), metadata.log().lastIndex());
+        short error = await(call(survivor, force, 0, ForceReplicaResponse.class, ForceReplicaResponse::errorCode));
+        assertThat(error).isZero();
     }
 
     /** Asks broker 3, and waits for the answer. */

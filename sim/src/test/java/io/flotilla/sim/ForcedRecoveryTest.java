@@ -9,9 +9,6 @@ import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.Variant;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.ForceReplicaRequest;
-import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.ProduceResponse;
@@ -59,21 +56,7 @@ class ForcedRecoveryTest {
                 PlainRequests.produce(producer, id.topicId(), new Partition("kept", 0), 1, 1_000),
                 ProduceResponse.class,
                 answer -> (short) 0);
-        cluster.broker(3).kill();
-        cluster.run(3_000);
-        configure(cluster, 1, ConfigRequests.topic("kept", Map.of("retention.ms", "-1")));
-        cluster.broker(1).kill();
-        cluster.broker(2).kill();
-        cluster.broker(3).start();
-        cluster.run(20_000);
-
-        Replica metadata = cluster.broker(3).broker().replicas().metadata();
-        var force = new ForceReplicaRequest(
-                metadata.id().topicId(), 0, metadata.term(), metadata.log().lastIndex());
-        assertThat(cluster.ask(force, ForceReplicaResponse.class, ForceReplicaResponse::errorCode))
-                .isEqualTo(ErrorCode.NONE);
-        cluster.run(20_000);
-        Replica kept = cluster.broker(3).broker().replicas().get(id);
+        Replica kept = recoverWithout(cluster, Map.of("retention.ms", "-1"));
         assertThat(kept.logStartOffset()).isZero();
 
         configure(cluster, 3, ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
@@ -82,6 +65,42 @@ class ForcedRecoveryTest {
         cluster.broker(3).start();
         cluster.run(5_000);
         assertThat(cluster.image(3).clusterConfigs()).containsEntry("log.cleanup.paused", "false");
+    }
+
+    @Test
+    void anOutdatedCleanupPolicyCompactsNothingUntilTheOperatorAgrees() {
+        CalmCluster cluster = new CalmCluster(
+                Map.of("log.cleanup.policy", "compact", "log.roll.ms", "1000", "log.cleaner.backoff.ms", "100"));
+        cluster.start(3);
+        cluster.createTopic("kept", 3);
+        cluster.runUntil(() -> cluster.leaderOf("kept-0") == 3);
+        Replica kept = recoverWithout(cluster, Map.of("cleanup.policy", "delete"));
+        for (int i = 0; i < 4; i++) {
+            cluster.append(kept);
+            cluster.run(2_000);
+        }
+        assertThat(kept.log().alteredIndex()).isZero();
+
+        configure(cluster, 3, ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
+        cluster.runUntil(() -> kept.log().alteredIndex() > 0);
+    }
+
+    /** Recovers the metadata from broker 3, which has missed a change of the topic "kept". Returns that topic's replica. */
+    private static Replica recoverWithout(CalmCluster cluster, Map<String, String> lostChange) {
+        cluster.broker(3).kill();
+        cluster.run(3_000);
+        configure(cluster, 1, ConfigRequests.topic("kept", lostChange));
+        cluster.broker(1).kill();
+        cluster.broker(2).kill();
+        cluster.broker(3).start();
+        cluster.run(20_000);
+
+        cluster.recoverMetadata(3);
+        cluster.run(20_000);
+        return cluster.broker(3)
+                .broker()
+                .replicas()
+                .get(new PartitionId(cluster.image(3).topic("kept").id(), 0));
     }
 
     private static void configure(CalmCluster cluster, int broker, IncrementalAlterConfigsRequest request) {

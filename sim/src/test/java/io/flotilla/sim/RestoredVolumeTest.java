@@ -8,17 +8,16 @@ import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.sim.world.SimBroker;
-import io.flotilla.wire.record.RecordBatchBuilder;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers that start on older copies of their volumes. */
 class RestoredVolumeTest {
@@ -26,6 +25,8 @@ class RestoredVolumeTest {
     static final Seeds QUIET = new Seeds();
 
     private static final String METADATA = "__cluster_metadata";
+    private static final String ONE_VOTER = "1@10.0.0.1:9092";
+    private static final String TWO_VOTERS = ONE_VOTER + ",2@10.0.0.2:9092";
 
     private CalmCluster cluster = new CalmCluster();
 
@@ -49,6 +50,58 @@ class RestoredVolumeTest {
 
         restore(2, snapshot);
         assertWaitsForFirst(METADATA, end);
+    }
+
+    @Test
+    void withoutCountersTheSameRestoreLosesARecord() throws IOException {
+        begin(1, 2, 3);
+        MemoryFileSystem snapshot = snapshot(2);
+        writeForSeconds(4);
+        long end = writeWithoutThird();
+
+        restore(2, snapshot);
+        for (int id : List.of(2, 3)) {
+            cluster.broker(id).disk().files().delete(Path.of("/data", DirectoryCounter.FILE));
+        }
+        start(2, 3);
+        assertThat(write("t")).as("an acknowledged offset is reused").isLessThanOrEqualTo(end);
+    }
+
+    @Test
+    void aSoleVoterStopsAndContinuesFromAnotherBrokersMetadata() {
+        restoreToBeforeATopic(ONE_VOTER, 1);
+        cluster.runUntil(() -> !cluster.broker(1).isRunning());
+        start(1);
+        cluster.run(5_000);
+        assertThat(cluster.leaderOf(METADATA + "-0")).isZero();
+
+        cluster.recoverMetadata(2);
+        cluster.broker(1).kill();
+        cluster.restart(1, TWO_VOTERS);
+        assertAllKnowTheTopic();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ONE_VOTER, TWO_VOTERS})
+    void aNonVoterOrOneOfTwoVotersNeedsNoOperator(String voters) {
+        restoreToBeforeATopic(voters, 2);
+        assertAllKnowTheTopic();
+    }
+
+    @Test
+    void aSoleVoterDeletesNoLogThatHasMovedToItsOtherDirectory() throws IOException {
+        cluster = new CalmCluster(Map.of("log.dirs", "/data,/data2", "controller.quorum.voters", ONE_VOTER));
+        begin(2);
+        MemoryFileSystem snapshot = snapshot(1);
+        cluster.reassign("t", 1);
+        cluster.run(15_000);
+        losePower(1, 2, 3);
+
+        restoreDirectory(1, snapshot, Path.of("/data"), METADATA);
+        start(1);
+        cluster.run(5_000);
+        assertThat(cluster.broker(1).disk().files().list(Path.of("/data2")))
+                .anyMatch(name -> name.matches("t-0.*-stray"));
     }
 
     @Test
@@ -90,7 +143,7 @@ class RestoredVolumeTest {
         writeForSeconds(4);
         long end = writeWithoutThird();
 
-        restoreDirectory(2, snapshot, Path.of("/data2"));
+        restoreDirectory(2, snapshot, Path.of("/data2"), "t");
         start(2, 3);
         cluster.runUntil(() -> cluster.leaderOf(METADATA + "-0") != 0);
         assertWaitsForFirst("t", end);
@@ -230,6 +283,27 @@ class RestoredVolumeTest {
         writeForSeconds(3);
     }
 
+    private void restoreToBeforeATopic(String voters, int restored) {
+        IntStream.of(1, 2, 3).forEach(id -> cluster.add(voters));
+        awaitReady();
+        cluster.run(3_000);
+        MemoryFileSystem snapshot = snapshot(restored);
+        cluster.createTopic("t", 1, 2, 3);
+        writeForSeconds(4);
+        restore(restored, snapshot);
+        start(restored);
+    }
+
+    private void assertAllKnowTheTopic() {
+        awaitReady();
+        cluster.runUntil(() -> inSync("t") == 3);
+        assertThat(List.of(1, 2, 3)).allMatch(id -> replica(id, "t").logEndOffset() == 9);
+    }
+
+    private void awaitReady() {
+        IntStream.of(1, 2, 3).forEach(id -> cluster.runUntil(cluster.broker(id)::isReady));
+    }
+
     /** Commits a record that broker 3 lacks, and leaves brokers 1 to 3 down. Returns the end offset. */
     private long writeWithoutThird() {
         losePower(3);
@@ -282,9 +356,7 @@ class RestoredVolumeTest {
     private long write(String topic) {
         cluster.runUntil(() -> cluster.leaderOf(topic + "-0") != 0);
         Replica leader = replica(cluster.leaderOf(topic + "-0"), topic);
-        RecordBatchBuilder batch = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT);
-        batch.append(-1, "key", "value");
-        cluster.await(CompletableFuture.completedFuture(batch.build()).thenComposeAsync(leader::append, leader.loop()));
+        cluster.append(leader);
         return leader.logEndOffset();
     }
 
@@ -305,10 +377,10 @@ class RestoredVolumeTest {
         cluster.broker(id).disk().restore(snapshot);
     }
 
-    private void restoreDirectory(int id, MemoryFileSystem snapshot, Path directory) throws IOException {
+    private void restoreDirectory(int id, MemoryFileSystem snapshot, Path directory, String topic) throws IOException {
         FileSystem disk = cluster.broker(id).disk().files();
         disk.rename(directory, Path.of("/replaced"));
-        Path log = directory.resolve("t-0");
+        Path log = directory.resolve(topic + "-0");
         disk.createDirectories(log);
         for (Path folder : List.of(directory, log)) {
             for (String name : snapshot.list(folder)) {

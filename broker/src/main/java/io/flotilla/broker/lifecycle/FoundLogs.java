@@ -73,7 +73,11 @@ public final class FoundLogs {
         this.nodeId = nodeId;
         this.directories = directories;
         this.image = image;
-        this.mayHaveKnownMore = mayHaveKnownMore;
+        // A restored sole voter gets here before any peer can tell it of the rollback. Its other directories can.
+        this.mayHaveKnownMore = mayHaveKnownMore
+                || directories
+                        .working()
+                        .anyMatch(directory -> directory.counter().metadataOffset() >= image.registeredAt(nodeId));
         this.logBursts = logBursts;
         this.rolledBack = directories
                 .working()

@@ -128,8 +128,8 @@ final class MetadataOpening {
     /** Stops a replica that cannot follow its leader. A broker cannot take back an image, so only its next start can replace the log. */
     void supersede(Replica open, String why) {
         superseded = why;
-        open.stop(new IllegalStateException("a forced recovery gave up metadata that this broker has applied."
-                + " Restart this broker: it sets its metadata log aside and copies the leader's"));
+        open.stop(new IllegalStateException(
+                why + ". Restart this broker: it sets its metadata log aside and copies the leader's"));
     }
 
     /** The replica has closed because the broker stops. Any thread. */

@@ -1,7 +1,5 @@
 package io.flotilla.broker.lifecycle;
 
-import java.util.Collections;
-import java.util.HashMap;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PeerCopies;
@@ -18,7 +16,9 @@ import io.flotilla.wire.message.RangeChecksumResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,7 @@ import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.raft.core.RecoveryTerms;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -31,7 +32,7 @@ public final class RollbackWatch {
     private @Nullable Replica metadata;
     private CompletableFuture<Void> metadataMarked = CompletableFuture.completedFuture(null);
     private boolean logsOpen;
-    private volatile boolean needsRestart;
+    private volatile @Nullable String stopReason;
 
     /** @param configuredVoters how many brokers {@code controller.quorum.voters} names */
     public RollbackWatch(LogDirectories directories, EventLoop loop, int configuredVoters) {
@@ -51,7 +52,7 @@ public final class RollbackWatch {
                 }
             }
         }
-        return isCurrent && !needsRestart;
+        return isCurrent && stopReason == null;
     }
 
     private void rolledBack(LogDirectory directory, int peer, DirectoryStamp stamp) {
@@ -64,7 +65,10 @@ public final class RollbackWatch {
                         + " most brokers, partitions get no leader; then run `flotilla partition recover --all`",
                 directory.path(),
                 peer);
-        needsRestart = logsOpen;
+        if (logsOpen && stopReason == null) {
+            stopReason =
+                    "It opened its replicas before it learned that a log directory was rolled back. Start it again";
+        }
         if (metadata != null && metadata.directory().equals(directory)) {
             giveUpVote(metadata);
         }
@@ -82,14 +86,26 @@ public final class RollbackWatch {
     }
 
     private void giveUpVote(Replica replica) {
-        // Every majority of one or two voters includes them all: abstaining would protect nothing, and leave no leader.
-        if (configuredVoters <= 2 && replica.group().voterCount() <= 2) {
+        boolean isSoleVoter =
+                replica.group().isSoleVoter(replica.directory().identity().nodeId());
+        // Every majority of two voters includes both: abstaining would protect nothing, and leave no leader.
+        if (!isSoleVoter && configuredVoters <= 2 && replica.group().voterCount() <= 2) {
             return;
         }
         HardStateJournal journal = replica.directory().journal();
         int term = journal.load(LogDirectories.METADATA.group()).term();
         metadataMarked = journal.save(LogDirectories.METADATA.group(), new HardState(term, FORGOTTEN), loop);
         replica.group().forget();
+        // A sole voter has elected itself already, so its outdated log would pass for the newest. After a forced
+        // recovery, it is.
+        boolean mayBeForced = configuredVoters > 1 && RecoveryTerms.isRecoveryBetween(0, term);
+        if (isSoleVoter && !mayBeForced) {
+            stopReason =
+                    "It is the only voter of the cluster metadata, and other brokers have a newer copy. Run `flotilla partition"
+                            + " recover __cluster_metadata-0` with --bootstrap and another broker's address. Then add that broker"
+                            + " to controller.quorum.voters here, and start this broker again";
+            replica.beginAnew("it was rolled back, so it is re-replicated");
+        }
     }
 
     /** Announces that the other logs are about to open. Completes once the metadata's replica has stored the loss of its vote, if any. */
@@ -98,8 +114,8 @@ public final class RollbackWatch {
         return metadataMarked;
     }
 
-    /** Whether a rollback came to light after {@link #beforeLogsOpen}. The broker's links then stay down. */
-    public boolean needsRestart() {
-        return needsRestart;
+    /** Why the broker must stop and what the operator does next, or null. With a reason, the broker's links stay down. */
+    public @Nullable String stopReason() {
+        return stopReason;
     }
 }

@@ -377,7 +377,7 @@ public final class Replica extends ReplicaView {
     }
 
     /** The log is of no use as it is, and the other replicas have all of it. */
-    void beginAnew(String why) {
+    public void beginAnew(String why) {
         beginAnew.accept(why);
     }
 

@@ -27,7 +27,9 @@ record CounterState(
     }
 
     CounterState advance(long run, long appliedOffset) {
-        return new CounterState(history.advance(run), Math.max(metadataOffset, appliedOffset), lostUntil, peers);
+        // A forced recovery of the metadata lowers the offset.
+        return new CounterState(
+                history.advance(run), appliedOffset < 0 ? metadataOffset : appliedOffset, lostUntil, peers);
     }
 
     CounterState withStamps(int broker, List<DirectoryStamp> received) {

@@ -1,6 +1,5 @@
 package io.flotilla.log.recovery;
 
-import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
@@ -12,6 +11,7 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.Remains;
 import io.flotilla.log.segment.LogFiles;
+import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Quarantine;
 import io.flotilla.log.segment.Segment;
@@ -303,7 +303,8 @@ public final class Recovery {
         for (long base : present) {
             if (base < state.segments().get(0).baseOffset() && logFiles.has(LogFlag.TRIMMED)) {
                 new Quarantine(files, directory).keep(base);
-                notes.add("segment " + base + " lies below the log start, so it is kept as a " + Quarantine.SUFFIX + " file");
+                notes.add("segment " + base + " lies below the log start, so it is kept as a " + Quarantine.SUFFIX
+                        + " file");
             } else if (base < state.active().baseOffset() && state.segments().startingAt(base) < 0) {
                 // Before the log's start, or within a segment that it was merged into.
                 logFiles.dropSegment(base);

@@ -1,6 +1,5 @@
 package io.flotilla.log.recovery;
 
-import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;
@@ -10,6 +9,7 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.LogFiles;
+import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.Snapshots;

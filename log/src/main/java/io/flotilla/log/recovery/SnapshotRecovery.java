@@ -1,6 +1,5 @@
 package io.flotilla.log.recovery;
 
-import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.compact.CompactedScan;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
@@ -15,6 +14,7 @@ import io.flotilla.log.recovery.Recovery.Outcome;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.LogFiles;
+import io.flotilla.log.segment.LogFlag;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.SegmentCheck;

@@ -90,7 +90,8 @@ public final class UnopenedLog {
     public void keepFrom(long offset) throws IOException {
         for (SegmentState segment : snapshot.segments()) {
             if (segment.baseOffset() >= offset && segment.baseOffset() < startOffset) {
-                files.open(SegmentFiles.log(directory, segment.baseOffset()), FileSystem.Access.WRITE).close();
+                files.open(SegmentFiles.log(directory, segment.baseOffset()), FileSystem.Access.WRITE)
+                        .close();
                 return;
             }
         }

@@ -137,6 +137,11 @@ public final class RaftGroup {
         return core.configuration().allVoters().size();
     }
 
+    /** Whether a node alone votes in this replica's newest configuration. */
+    public boolean isSoleVoter(int node) {
+        return voterCount() == 1 && core.configuration().isVoter(node);
+    }
+
     /** Says who is to lead once this leader has lost its vote; see {@link RaftCore#nameSuccessor}. */
     public void nameSuccessor(int node) {
         core.nameSuccessor(node);
