@@ -75,9 +75,9 @@ class ForcedRecoveryTest {
         cluster.createTopic("kept", 3);
         cluster.runUntil(() -> cluster.leaderOf("kept-0") == 3);
         Replica kept = recoverWithout(cluster, Map.of("cleanup.policy", "delete"));
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 40; i++) {
             cluster.append(kept);
-            cluster.run(2_000);
+            cluster.run(200);
         }
         assertThat(kept.log().alteredIndex()).isZero();
 
