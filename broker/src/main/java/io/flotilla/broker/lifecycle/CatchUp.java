@@ -119,12 +119,13 @@ public final class CatchUp {
             return false;
         }
         RaftCore core = replica.group().core();
-        if (isInSync(id, core) || waitsForSpace(replica)) {
+        boolean awaitsFirstCommit = replica.isElected() && !replica.isLeading();
+        if ((isInSync(id, core) && !awaitsFirstCommit) || waitsForSpace(replica)) {
             caughtUp.add(id);
             return false;
         }
         boolean hasLeader = core.leaderId() != RaftCore.NO_NODE || hasReportingLeader(id);
-        if (hasLeader && !cannotGetVote(core, assignment)) {
+        if (hasLeader && !awaitsFirstCommit && !cannotGetVote(core, assignment)) {
             blockedSinceNanos.remove(id);
             return true;
         }

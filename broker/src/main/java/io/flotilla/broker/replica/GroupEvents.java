@@ -66,11 +66,6 @@ final class GroupEvents implements GroupListener {
         listeners.addAll(added);
     }
 
-    /** Whether the replica has won the election of its term. */
-    boolean isElected() {
-        return role == Role.LEADER;
-    }
-
     @Override
     public void roleChanged(Role newRole, int leader, int newTerm) {
         boolean anotherTerm = newTerm != replica.term;
@@ -88,6 +83,7 @@ final class GroupEvents implements GroupListener {
         }
         shard.groupChanged();
         role = newRole;
+        replica.elected = newRole == Role.LEADER;
         replica.term = newTerm;
         replica.leaderId = leader;
         minInSync.membersChanged();
@@ -207,6 +203,7 @@ final class GroupEvents implements GroupListener {
     /** Ends the replica's part in the group: stops announcing it as the leader, and fails all waiting requests with this error. */
     void resign(ErrorCode error) {
         role = Role.FOLLOWER;
+        replica.elected = false;
         setLeading(false);
         inSyncReport.changed(NodeSet.EMPTY);
         shard.announcer().offline(replica.id, !replica.closed);

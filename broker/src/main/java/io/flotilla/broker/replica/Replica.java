@@ -201,11 +201,6 @@ public final class Replica extends ReplicaView {
         return minInSync;
     }
 
-    /** Whether this replica has won its term; unlike {@link #isLeading}, it may not have committed in it yet. */
-    boolean isElected() {
-        return events.isElected();
-    }
-
     @Override
     public CompletableFuture<Long> append(ByteBuf batch) {
         return writes.append(batch);

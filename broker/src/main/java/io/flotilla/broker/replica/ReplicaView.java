@@ -22,6 +22,7 @@ public abstract class ReplicaView implements LedPartition {
     volatile BatchLimits limits;
     volatile int term;
     volatile int leaderId = -1;
+    volatile boolean elected;
     volatile boolean leading;
     volatile int lastLedTerm = -1;
     volatile long highWatermark;
@@ -82,6 +83,11 @@ public abstract class ReplicaView implements LedPartition {
     /** Node id of the leader in this term, or -1. */
     public final int leaderId() {
         return leaderId;
+    }
+
+    /** Whether this replica has won its term; unlike {@link #isLeading}, it may not have committed in it yet. */
+    public final boolean isElected() {
+        return elected;
     }
 
     /** Leads, and has committed in its term: its high watermark is the partition's (KIP-207). */

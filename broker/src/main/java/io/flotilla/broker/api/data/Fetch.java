@@ -101,7 +101,7 @@ final class Fetch {
     CompletableFuture<List<FetchResponse.Partition>> run(short version) {
         List<CompletableFuture<Void>> confirmations = new ArrayList<>(0);
         for (FetchPart part : parts) {
-            if (part.mustBeCurrent()) {
+            if (part.mustBeCurrent() || part.awaitsFirstCommit()) {
                 confirmations.add(part.confirm(loop));
             }
         }

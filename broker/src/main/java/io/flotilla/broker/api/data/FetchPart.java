@@ -161,6 +161,12 @@ final class FetchPart {
         return found.error() == ErrorCode.NONE && found.replica().config().linearizableReads();
     }
 
+    /** Whether a new leader has yet to commit. Its high watermark may be old, and a consumer would take that for the end. */
+    boolean awaitsFirstCommit() {
+        Replica replica = found.replica();
+        return found.error() == ErrorCode.NONE && !replica.isLeading() && replica.isElected();
+    }
+
     /**
      * Whether a leader is about to say that there is no such offset. A leader that was deposed and does not know it may say
      * so of records that its successor has acknowledged, and consumers would skip or repeat what they believe is not there.
@@ -176,11 +182,15 @@ final class FetchPart {
      */
     CompletableFuture<Void> confirm(EventLoop loop) {
         Replica replica = found.replica();
+        // A leader that cannot commit, as on full disks, still serves what it has.
+        boolean isRequired = mustBeCurrent() || isDoubtful();
         return CompletableFuture.supplyAsync(replica::confirm, task -> on(replica.loop(), task))
                 .thenCompose(Function.identity())
                 .handleAsync(
                         (current, failure) -> {
-                            confirmed = failure == null && current;
+                            if (isRequired) {
+                                confirmed = failure == null && current;
+                            }
                             return null;
                         },
                         task -> on(loop, task));

@@ -46,6 +46,30 @@ class FollowerFetchTest extends FetchFixture {
     }
 
     @Test
+    void aNewLeaderWaitsForItsFirstCommitBeforeItReportsAHighWatermark() {
+        cluster.produce(leader, Batches.of("a"));
+        cluster.awaitEqualReplicas();
+        cluster.cutOff(leader);
+        handler = handler(cluster.electWithoutCommit(leader));
+        CompletableFuture<FetchResponse> answer = fetch(request(topic(TOPIC, from(0))));
+        assertThat(answer).isNotDone();
+        cluster.letCommit();
+        cluster.await(answer::isDone);
+        assertThat(records(only(answer))).containsExactly("0:a");
+    }
+
+    @Test
+    void aNewLeaderThatCannotCommitStillServesItsRecords() {
+        cluster.produce(leader, Batches.of("a"));
+        cluster.awaitEqualReplicas();
+        cluster.cutOff(leader);
+        handler = handler(cluster.electWithoutCommit(leader));
+        CompletableFuture<FetchResponse> answer = fetch(request(topic(TOPIC, from(0))));
+        cluster.await(answer::isDone);
+        assertThat(records(only(answer))).containsExactly("0:a");
+    }
+
+    @Test
     void aLeaderThatWasDeposedDoesNotDenyWhatItsSuccessorHasAcknowledged() {
         int next = cluster.depose(leader);
         cluster.produce(next, Batches.of("a", "b"));
