@@ -201,7 +201,7 @@ final class DamageSweep implements AutoCloseable {
         return differs;
     }
 
-    /** Whether a crash, a moment earlier, could have left the damaged file. These are the exemptions that storage.md lists. */
+    /** Whether a crash, a moment earlier, could have left the damaged file. These are the exemptions that corruption.md lists. */
     private boolean couldBeCrash(Case damage, MemoryFileSystem disk) throws IOException {
         LastStop stop = replica.history.stop();
         if (stop == LastStop.CLEAN
