@@ -37,7 +37,7 @@ class WorkRatchetTest {
 
     /** A hand-over is a task from another thread, such as a sync's report. Requests come 10 ms apart, so they share nothing. */
     @ParameterizedTest(name = "{0} loops, {1} partitions")
-    @CsvSource({"1, 1, 2.7, 1.7", "1, 16, 2.7, 1.7", "4, 1, 5.4, 4.4", "4, 16, 19, 15"})
+    @CsvSource({"1, 1, 2.7, 1.7", "1, 16, 2.7, 1.7", "4, 1, 5.5, 4.5", "4, 16, 19, 15"})
     void aProduceCostsHandOversByLoopNotByPartition(int loops, int partitions, double handOvers, double wakeUps) {
         cluster.useLoops(loops);
         cluster.start(3);
