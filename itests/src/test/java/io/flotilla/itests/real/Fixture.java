@@ -155,8 +155,10 @@ final class Fixture {
             }
             assertThat(settings(admin, BROKER, ConfigSource.DYNAMIC_BROKER_CONFIG))
                     .isEqualTo(BROKER_SETTINGS);
-            assertThat(settings(admin, BROKER, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG))
-                    .isEqualTo(CLUSTER_SETTINGS);
+            assertThat(settings(admin, BROKER, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)
+                            .entrySet())
+                    .filteredOn(setting -> !SettingsFixture.CLUSTER_SETTINGS.containsKey(setting.getKey()))
+                    .hasSameElementsAs(CLUSTER_SETTINGS.entrySet());
             assertThat(get(admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata()))
                     .isEqualTo(OFFSETS);
         }

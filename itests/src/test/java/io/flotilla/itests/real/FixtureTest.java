@@ -64,6 +64,9 @@ final class FixtureTest {
             if (formatVersion >= SettingsFixture.SINCE_FORMAT) {
                 new SettingsFixture(clients).assertWhole();
             }
+            if (formatVersion >= SettingsFixture.CLUSTER_SINCE_FORMAT) {
+                new SettingsFixture(clients).assertClusterSettings();
+            }
             if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
                 schemas.assertWhole();
             }

@@ -76,6 +76,8 @@ final class FixtureWriter {
             }
             assertThat(cluster.stop(1)).isZero();
             cluster.assertLogsClean();
+            // Megabytes of random bytes, which nothing reads.
+            Files.deleteIfExists(cluster.data(1).resolve(".ballast"));
             zip(cluster.data(1), FixtureTest.FIXTURES.resolve(System.getProperty("flotilla.fixture") + ".zip"));
         }
     }

@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 record SettingsFixture(Clients clients) {
     static final int SINCE_FORMAT = 5;
+    static final int CLUSTER_SINCE_FORMAT = 6;
 
     private static final ConfigResource QUEUE = new ConfigResource(ConfigResource.Type.GROUP, "patient-workers");
     private static final Map<String, String> QUEUE_SETTINGS = Map.of(
@@ -29,6 +30,8 @@ record SettingsFixture(Clients clients) {
             "iceberg.table", "lake.orders",
             "iceberg.hold.ms", "3600000",
             "iceberg.hold.bytes", "1048576");
+    static final Map<String, String> CLUSTER_SETTINGS =
+            Map.of("default.replication.factor", "1", "log.cleanup.paused", "false");
     private static final String ANALYSTS = "Group:analysts";
 
     /** The writing broker needs a catalog's address, but no catalog: a table keeps its progress outside the cluster. */
@@ -40,6 +43,7 @@ record SettingsFixture(Clients clients) {
         Cli cli = new Cli(clients);
         cli.out("group alter " + QUEUE.name() + options(QUEUE_SETTINGS));
         cli.out("topic create " + TOPIC.name() + " -p 1" + options(TOPIC_SETTINGS));
+        CLUSTER_SETTINGS.entrySet().forEach(setting -> cli.out("cluster config set " + setting));
         cli.out("acl create --principal " + ANALYSTS + " --operation read --topic " + TOPIC.name());
     }
 
@@ -55,6 +59,12 @@ record SettingsFixture(Clients clients) {
                     .filteredOn(acl -> acl.entry().principal().equals(ANALYSTS))
                     .extracting(acl -> acl.pattern().name())
                     .containsExactly(TOPIC.name());
+        }
+    }
+
+    void assertClusterSettings() throws Exception {
+        try (Admin admin = clients.admin()) {
+            assertSettings(admin, new ConfigResource(ConfigResource.Type.BROKER, ""), CLUSTER_SETTINGS);
         }
     }
 
