@@ -141,7 +141,10 @@ final class RecoverySimulation {
         heal();
         write(awaitLeader(id), id, oracle::acknowledged);
         pass(2_000);
-        hosts.forEach(broker -> oracle.checkRecords(broker.broker().replicas().get(id)));
+        for (SimBroker broker : hosts) {
+            await(() -> oracle.hasCaughtUp(broker.broker().replicas().get(id)), broker.name() + " does not catch up");
+            oracle.checkRecords(broker.broker().replicas().get(id));
+        }
         if (lostRecords > 0 && !lost.stream().allMatch(RecoverySimulation::hasStrayLog)) {
             throw new SimulationFailure("an old replica has not kept the records that the recovery gave up", null);
         }

@@ -66,6 +66,11 @@ public final class RecoveryOracle {
         return acknowledged.size();
     }
 
+    /** Whether a replica's high watermark has passed every acknowledged offset. */
+    public boolean hasCaughtUp(Replica replica) {
+        return acknowledged.keySet().stream().allMatch(offset -> offset < replica.highWatermark());
+    }
+
     /** Reads every acknowledged record from a replica that has caught up. Lets time pass. */
     public void checkRecords(Replica replica) {
         acknowledged.forEach((offset, valueBytes) -> {
