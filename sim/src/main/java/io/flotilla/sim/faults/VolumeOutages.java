@@ -4,7 +4,6 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.counter.DirectoryCounter;
 import io.flotilla.log.dir.LogDirectory;
-import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.world.SimBroker;
@@ -25,17 +24,21 @@ import org.jspecify.annotations.NullMarked;
 final class VolumeOutages {
 
     private static final long MAX_STOP_MS = 500;
-    private static final long MAX_WAIT_MS = 4_000;
+    private static final long RECOVERY_MS = 4_000;
 
     /** A broker that will stop, with a snapshot of its volume. */
-    private record Member(SimBroker broker, FileSystem disk, MemoryFileSystem snapshot) {
+    private record Member(SimBroker broker, int replacements, MemoryFileSystem snapshot) {
         Member(SimBroker broker) {
-            this(broker, broker.disk().files(), broker.disk().snapshot());
+            this(broker, broker.disk().replacements(), broker.disk().snapshot());
         }
 
         /** False if another fault has restarted the broker or replaced its disk. */
         boolean isDown() {
-            return !broker.isRunning() && broker.disk().files().equals(disk);
+            return !broker.isRunning() && hasSameDisk();
+        }
+
+        boolean hasSameDisk() {
+            return broker.disk().replacements() == replacements;
         }
     }
 
@@ -47,6 +50,7 @@ final class VolumeOutages {
     private final RandomGenerator random;
     private boolean underWay;
     private boolean beforeDamage;
+    private boolean holdsSnapshot;
 
     /** With {@code cachesWrites}, only the victim loses power. */
     VolumeOutages(
@@ -98,9 +102,10 @@ final class VolumeOutages {
 
     /** Takes a snapshot of the victim's volume, and restores it once every peer has stored a later count. */
     void rollBack() {
-        if (underWay || !victim.isReady() || !victim.hasGoodDisk()) {
+        if (holdsSnapshot || underWay || !victim.isReady() || !victim.hasGoodDisk()) {
             return;
         }
+        holdsSnapshot = true;
         Member member = new Member(victim);
         List<DirectoryCounter> counters = victim.broker().replicas().directories().opened().stream()
                 .map(directory -> counterIn(member.snapshot(), directory))
@@ -110,8 +115,10 @@ final class VolumeOutages {
             unaware.removeIf(peer -> counters.stream().allMatch(counter -> knowsLater(peer, counter)));
             return unaware.isEmpty() && !underWay;
         };
-        steps.await(isDue, MAX_WAIT_MS, () -> {
-            if (isDue.getAsBoolean() && victim.disk().files().equals(member.disk())) {
+        // No time limit: among other faults, a count takes many seconds to reach every peer's disk.
+        steps.await(() -> !member.hasSameDisk() || isDue.getAsBoolean(), Long.MAX_VALUE, () -> {
+            holdsSnapshot = false;
+            if (member.hasSameDisk()) {
                 play(() -> restore(member));
             }
         });
@@ -167,7 +174,7 @@ final class VolumeOutages {
                 victim.start();
                 lagging.forEach(SimBroker::start);
                 steps.after(random.nextLong(300, 1_200), () -> cluster.all().forEach(SimBroker::start));
-                steps.after(MAX_WAIT_MS, () -> underWay = false);
+                steps.after(RECOVERY_MS, () -> underWay = false);
             });
         });
     }

@@ -51,6 +51,7 @@ public final class SimDisk {
     private int badSectors;
 
     private int shortages;
+    private int replacements;
     private boolean full;
     private boolean opensNothing;
     private boolean writesInOrder;
@@ -320,10 +321,16 @@ public final class SimDisk {
         boolean isEmpty = earlier.isEmpty() || random.nextBoolean();
         MemoryFileSystem next = isEmpty ? new MemoryFileSystem() : earlier.remove(random.nextInt(earlier.size()));
         earlier.add(files);
+        replacements++;
         files = next;
         files.setFaults(this::before);
         heal();
         return isEmpty ? "an empty disk" : "a disk again that it had before";
+    }
+
+    /** How often {@link #replace} has run. */
+    public int replacements() {
+        return replacements;
     }
 
     /** Returns a snapshot of the volume, which holds what a power loss would leave now. */
