@@ -47,7 +47,7 @@ public record Command(List<String> words, Path directory, String input, Duration
     }
 
     /** This command with more words at its end. */
-    Command and(String... more) {
+    public Command and(String... more) {
         List<String> all = new ArrayList<>(words);
         all.addAll(List.of(more));
         return new Command(List.copyOf(all), directory, input, limit);

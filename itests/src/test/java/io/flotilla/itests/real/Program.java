@@ -9,13 +9,13 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** The client programs in {@code itests/programs}, each with its own class path. Maven builds them on first use. */
-final class Program {
+public final class Program {
     private static final Set<String> BUILT = new HashSet<>();
 
     private Program() {}
 
     /** Returns the command that runs a main class with the classes and libraries of one module. */
-    static Command of(String module, String main, String... javaOptions) throws IOException {
+    public static Command of(String module, String main, String... javaOptions) throws IOException {
         build(module);
         Path target = Path.of("target", "programs", module).toAbsolutePath();
         return Command.of(

@@ -18,6 +18,9 @@ public record Release(String classPath) {
     /** Release 0.3.0, with format version 4. */
     public static final String THIRD_COMMIT = "be7f13f1";
 
+    /** Release 0.4.0, with format version 5. */
+    public static final String FOURTH_COMMIT = "d3c453e9";
+
     /** The code under test. */
     public static final Release PRESENT = new Release(System.getProperty("java.class.path"));
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 final class RollbackTest {
-    private static final int PREVIOUS_FORMAT = 4;
+    private static final int PREVIOUS_FORMAT = 5;
     private static final Map<String, String> HELD = Map.of("feature.auto.upgrade.enable", "false");
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final int PARTITIONS = 3;
@@ -45,7 +45,7 @@ final class RollbackTest {
 
     @Test
     void anUpgradeAndItsRollbackKeepEveryRecordSchemaAndLink() throws Exception {
-        Release previous = Release.build(Release.THIRD_COMMIT);
+        Release previous = Release.build(Release.FOURTH_COMMIT);
         for (int id : BROKERS) {
             start(id, previous, Map.of());
         }
