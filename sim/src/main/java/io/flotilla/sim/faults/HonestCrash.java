@@ -67,7 +67,8 @@ final class HonestCrash {
         } else if (name.equals(HardStateJournal.FILE)) {
             return isOlder || (changedAt > 0 && lostEnd) || hasTornLastVotes();
         } else if (name.endsWith(SegmentFiles.LOG)) {
-            return lostEnd && isNewestSegment(name) && !reachesCommitMark(logs);
+            // Zeros count after a kill too: with another log shortened, the volume looks like a detached disk.
+            return (lostEnd || hasZeroedEnd()) && isNewestSegment(name) && !reachesCommitMark(logs);
         }
         boolean isRedo = file.equals(RedoJournal.file(directory, 0)) || file.equals(RedoJournal.file(directory, 1));
         return isRedo && stop.mayHaveLostSectors() && (isOlder || lacksLastRedoFrames());
