@@ -14,14 +14,21 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.model.RepairResult;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.log.segment.SegmentPatch;
 import io.flotilla.wire.record.EmptyBatch;
+import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Damage below the commit point is found, never served, and repaired from a replica that has the same entries. */
 class RepairTest {
@@ -218,6 +225,29 @@ class RepairTest {
                 assertSame(hasLostItsEnd);
             }
         }
+    }
+
+    /** The redo journal restores the batches that it holds, also in the middle of a zeroed end. */
+    @ParameterizedTest
+    @CsvSource({"0, 0, true", "1, 0, false", "0, 1, false"})
+    void intactBatchesDoNotHideAZeroedEnd(byte corruption, byte end, boolean isEndLost) throws IOException {
+        good = withSegmentsOf(16 << 10);
+        bad = withSegmentsOf(16 << 10);
+        byte[] bytes = SmallFiles.read(bad.disk, segment(0));
+        RecordBatch first = new RecordBatch().wrap(Unpooled.copiedBuffer(bytes), 0);
+        Arrays.fill(bytes, 30, first.sizeInBytes(), corruption);
+        Arrays.fill(bytes, bytes.length / 2, bytes.length, end);
+        SmallFiles.replace(bad.disk, segment(0), ByteBuffer.wrap(bytes));
+        DamagedSpot spot = new DamagedSpot(0, 0, Long.MAX_VALUE, 1, 0, 0, 1);
+        ByteBuf batches = fromPeer(spot, 1 << 20);
+        AtomicBoolean reported = new AtomicBoolean();
+
+        RepairResult result = new SegmentPatch(bad.disk, bad.path(), spot, good.log.termStarts())
+                .apply(batches, () -> reported.set(true));
+        batches.release();
+
+        assertThat(result).isInstanceOf(RepairResult.Repaired.class);
+        assertThat(reported.get()).isEqualTo(isEndLost);
     }
 
     private static LogFixture withSegmentsOf(int bytes) throws IOException {

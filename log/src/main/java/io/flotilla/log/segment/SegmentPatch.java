@@ -82,7 +82,9 @@ public final class SegmentPatch {
                 return new RepairResult.Refused("a peer sent no whole batch");
             }
             long size = file.size();
-            if (position > size || index > spot.lastIndex() && position < size && !goesOn(file, size)) {
+            if (position > size
+                    || index > spot.lastIndex() && position < size && !goesOn(file, size)
+                    || resumed && isPartOfZeroedEnd(file, batches)) {
                 listener.endLost();
             }
             String failure = write(file, batches);
@@ -136,17 +138,34 @@ public final class SegmentPatch {
         if (room < RecordBatch.HEADER_BYTES) {
             return false;
         }
-        RecordBatch next = new RecordBatch().wrap(read(file, RecordBatch.HEADER_BYTES), 0);
+        RecordBatch next = new RecordBatch().wrap(read(file, position, RecordBatch.HEADER_BYTES), 0);
         int size = next.sizeInBytes();
         return next.magic() == RecordBatch.MAGIC_V2
                 && size >= RecordBatch.HEADER_BYTES
                 && size <= room
-                && objection(next.wrap(read(file, size), 0), false) == null;
+                && objection(next.wrap(read(file, position, size), 0), false) == null;
     }
 
-    private ByteBuf read(FileHandle file, int length) throws IOException {
+    /**
+     * Whether the corrupt bytes are all zeros, and the file ends with zeros too. Intact batches between them prove nothing, because the
+     * redo journal may have restored those.
+     */
+    private boolean isPartOfZeroedEnd(FileHandle file, ByteBuf batches) throws IOException {
+        int length = (int) (position - spot.position());
+        ByteBuf found = read(file, spot.position(), length);
+        int intactBytes = found.nioBuffer().mismatch(batches.nioBuffer(batches.readerIndex(), length));
+        return intactBytes >= 0
+                && isZero(found.skipBytes(intactBytes))
+                && isZero(read(file, file.size() - RecordBatch.HEADER_BYTES, RecordBatch.HEADER_BYTES));
+    }
+
+    private static boolean isZero(ByteBuf bytes) {
+        return bytes.forEachByte(value -> value == 0) < 0;
+    }
+
+    private static ByteBuf read(FileHandle file, long from, int length) throws IOException {
         ByteBuf bytes = Unpooled.buffer(length);
-        file.read(bytes.nioBuffer(0, length), position);
+        file.read(bytes.nioBuffer(0, length), from);
         return bytes.setIndex(0, length);
     }
 
