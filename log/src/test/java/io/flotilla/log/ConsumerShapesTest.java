@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Consumers get the shapes that Kafka sends, whatever the log stores; replicas get what it stores. */
 class ConsumerShapesTest extends CompactedLog {
     private static final int MAX_BYTES = 1 << 20;
-    private int term = 1;
 
     private void put(String key, String value) {
         fixture.log.append(record(key, value, fixture.now), term, fixture.now);
