@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Applies the manual's remedies for too few, crowded and replaced metadata voters. Brokers 1 and 4 share a rack. */
+/** Applies the manual's remedies for too few, crowded, stopped and replaced metadata voters. Brokers 1 and 4 share a rack. */
 class VoterRunbooksTest extends CommandFixture {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -115,6 +115,20 @@ class VoterRunbooksTest extends CommandFixture {
         stop(1, 4);
         must(2, "produce orders");
         must(2, "topic create without-the-rack -r 1");
+    }
+
+    /** The remedy for the alert FlotillaClusterDown. */
+    @Test
+    @Tag("full")
+    void aClusterThatIsDownOnlyNeedsItsBrokersStarted() throws StartException {
+        found(1, 2, 3);
+        must(1, "topic create orders -p 1");
+        must(1, "produce orders");
+        stop(1, 2, 3);
+
+        startReady(1, 2, 3);
+        awaitHealth(1, 0, "stopped now: 1, 2, 3");
+        assertThat(must(1, "consume orders --from-beginning --max-messages 1")).contains("record");
     }
 
     @Test
