@@ -11,6 +11,7 @@ import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.net.tls.TlsEngines;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.Certificate;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -74,15 +75,19 @@ final class ListenerCertificates {
     private Certificate describe(String listener, ListenerTls tls) {
         Listeners listeners = config.listeners();
         TlsEngines engines = tls.engines();
+        X509Certificate first = engines.firstToExpire();
         long expiryMs = engines.expiry().toEpochMilli();
         return Certificate.builder()
                 .listener(listener)
                 .betweenBrokers(
                         listener.equals(listeners.interBroker().settings().name())
                                 || listener.equals(listeners.toVoters().name()))
-                .subject(engines.firstToExpire().getSubjectX500Principal().getName())
+                .subject(first.getSubjectX500Principal().getName())
                 .expiryMs(expiryMs)
                 .remainingMs(expiryMs - environment.clock().millis())
+                .lifetimeMs(expiryMs - first.getNotBefore().toInstant().toEpochMilli())
+                .selfSigned(first.equals(engines.certificate())
+                        && first.getIssuerX500Principal().equals(first.getSubjectX500Principal()))
                 .reloadFailure(tls.reloadFailure())
                 .build();
     }

@@ -12,8 +12,10 @@ import java.util.stream.Stream;
 
 /** The findings about what keeps clients and brokers from connecting: certificates and connection limits. */
 final class ListenerChecks {
-    private static final Duration ADVISE_BEFORE_EXPIRY = Duration.ofDays(14);
-    private static final Duration WARN_BEFORE_EXPIRY = Duration.ofDays(7);
+    private static final Duration MAX_WARNING_PERIOD = Duration.ofDays(7);
+
+    /** Leaves room for tools that renew as late as in the last tenth of a certificate's lifetime. */
+    private static final int WARNING_PERIODS_PER_LIFETIME = 12;
 
     /** How long certificates must stay valid for a broker that stops now. */
     private static final Duration RESTART_TIME = Duration.ofMinutes(15);
@@ -24,7 +26,8 @@ final class ListenerChecks {
         return cluster.brokers().stream()
                 .flatMap(broker -> Stream.concat(
                         broker.status().certificates().stream()
-                                .filter(certificate -> expiresWithin(ADVISE_BEFORE_EXPIRY, certificate))
+                                .filter(certificate ->
+                                        expiresWithin(warningPeriod(certificate).multipliedBy(2), certificate))
                                 .map(certificate -> new Finding(urgency(certificate), expiry(broker, certificate))),
                         unusableFiles(broker).map(message -> new Finding(Kind.CERTIFICATE_UNUSABLE, message))));
     }
@@ -42,6 +45,12 @@ final class ListenerChecks {
         return Stream.concat(unusable, expired).toList();
     }
 
+    /** A self-signed certificate gets the whole period, because its successor must first reach every trust store. */
+    private static Duration warningPeriod(Certificate certificate) {
+        Duration share = Duration.ofMillis(certificate.lifetimeMs() / WARNING_PERIODS_PER_LIFETIME);
+        return certificate.selfSigned() || share.compareTo(MAX_WARNING_PERIOD) > 0 ? MAX_WARNING_PERIOD : share;
+    }
+
     private static boolean expiresWithin(Duration time, Certificate certificate) {
         return certificate.remainingMs() < time.toMillis();
     }
@@ -50,7 +59,7 @@ final class ListenerChecks {
         if (certificate.remainingMs() < 0) {
             return Kind.CERTIFICATE_EXPIRED;
         }
-        return expiresWithin(WARN_BEFORE_EXPIRY, certificate)
+        return expiresWithin(warningPeriod(certificate), certificate)
                 ? Kind.CERTIFICATE_EXPIRING
                 : Kind.CERTIFICATE_RENEWAL_DUE;
     }
