@@ -5,10 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.fitness.Reason;
 import io.flotilla.check.Partition;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.sim.workloads.PlainRequests;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FindCoordinatorRequest;
+import io.flotilla.wire.message.FindCoordinatorResponse;
+import io.flotilla.wire.message.OffsetCommitRequest;
+import io.flotilla.wire.message.OffsetCommitResponse;
+import io.flotilla.wire.message.OffsetFetchRequest;
+import io.flotilla.wire.message.OffsetFetchResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
 import java.util.List;
@@ -24,9 +32,16 @@ class WrongClockTest {
     static final Seeds QUIET = new Seeds();
 
     private static final long YEAR_MS = 365 * 86_400_000L;
+    private static final String OFFSETS = "__consumer_offsets-0";
     private static final List<Integer> IDS = List.of(1, 2, 3);
 
-    private final CalmCluster cluster = new CalmCluster(Map.of("log.retention.check.interval.ms", "100"));
+    private final CalmCluster cluster = new CalmCluster(Map.of(
+            "log.retention.check.interval.ms",
+            "100",
+            "offsets.retention.check.interval.ms",
+            "100",
+            "offsets.topic.num.partitions",
+            "1"));
     private final SimClient producer = new SimClient("producer", "10.0.1.9", cluster.world, cluster.network);
 
     @ParameterizedTest
@@ -59,6 +74,48 @@ class WrongClockTest {
         assertThat(produce("local")).isZero();
         assertThat(produce("orders")).isZero();
         assertThat(unfit()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR_MS, -YEAR_MS})
+    void groupOffsetsExpireOnlyByTheMajoritysClocks(long errorMs) {
+        start();
+        var find = FindCoordinatorRequest.builder()
+                .coordinatorKeys(List.of("before"))
+                .build();
+        cluster.ask(find, FindCoordinatorResponse.class, FindCoordinatorResponse::errorCode);
+        cluster.run(2_000);
+        SimBroker coordinator = cluster.broker(cluster.leaderOf(OFFSETS));
+        commit("before");
+        coordinator.setClockError(errorMs);
+        commit("during");
+        cluster.run(6_000);
+        coordinator.setClockError(0);
+        cluster.run(6_000);
+        assertThat(List.of(committed("before"), committed("during"))).containsOnly(1L);
+
+        IDS.forEach(id -> cluster.broker(id).setClockError(YEAR_MS));
+        cluster.run(6_000);
+        assertThat(List.of(committed("before"), committed("during"))).containsOnly(-1L);
+    }
+
+    @Test
+    void aRecordWithoutATimestampSurvivesARestartWithAClockThatIsBehind() {
+        start();
+        SimBroker broker = cluster.broker(1);
+        ((MemoryFileSystem) broker.disk().files()).setClock(broker.process()::millis);
+        cluster.createTopic("untimed", 1);
+        cluster.runUntil(() -> cluster.leaderOf("untimed-0") == 1);
+        broker.setClockError(-YEAR_MS);
+        cluster.append(broker.broker().replicas().all().stream()
+                .filter(replica -> replica.name().equals("untimed-0"))
+                .findFirst()
+                .orElseThrow());
+        broker.kill();
+        broker.start();
+        cluster.run(15_000);
+
+        assertThat(produce("untimed")).isZero();
     }
 
     @Test
@@ -104,6 +161,37 @@ class WrongClockTest {
                         .get(0)));
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
         return result.logStartOffset();
+    }
+
+    private void commit(String group) {
+        var partition =
+                OffsetCommitRequest.Partition.builder().committedOffset(1).build();
+        var topic = OffsetCommitRequest.Topic.builder()
+                .name("orders")
+                .partitions(List.of(partition))
+                .build();
+        var request = OffsetCommitRequest.builder()
+                .groupId(group)
+                .topics(List.of(topic))
+                .build();
+        var result = cluster.await(cluster.call(
+                cluster.leaderOf(OFFSETS), request, 9, OffsetCommitResponse.class, OffsetCommitResponse::topics));
+        assertThat(result.get(0).partitions().get(0).errorCode()).isZero();
+    }
+
+    private long committed(String group) {
+        var topic = OffsetFetchRequest.GroupTopic.builder()
+                .name("orders")
+                .partitionIndexes(List.of(0))
+                .build();
+        var wanted = OffsetFetchRequest.Group.builder()
+                .groupId(group)
+                .topics(List.of(topic))
+                .build();
+        var request = OffsetFetchRequest.builder().groups(List.of(wanted)).build();
+        var result = cluster.await(cluster.call(
+                cluster.leaderOf(OFFSETS), request, 9, OffsetFetchResponse.class, OffsetFetchResponse::groups));
+        return result.get(0).topics().get(0).partitions().get(0).committedOffset();
     }
 
     private List<Integer> unfit() {

@@ -129,7 +129,7 @@ public final class LogDirectories {
         }
         String cluster = stored.map(MetaProperties::clusterId).orElse(null);
         return LogDirectory.open(
-                environment.files(),
+                new ClusterTimeFiles(environment.files(), environment.clock()),
                 path,
                 new MetaProperties(cluster, nodeId, environment.random().newUuid()),
                 environment.scheduler().newDiskPool(),

@@ -55,6 +55,9 @@ public interface FileSystem {
     /** When a file was last written, in milliseconds since the epoch. */
     long lastModifiedMs(Path file) throws IOException;
 
+    /** Sets {@link #lastModifiedMs} until the next write. Does nothing if that fails, as for a file that is gone or belongs to another user. */
+    void trySetLastModifiedMs(Path file, long millis);
+
     /** Creates a directory and its missing parents; no error when it exists. */
     void createDirectories(Path directory) throws IOException;
 

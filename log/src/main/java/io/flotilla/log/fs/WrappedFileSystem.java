@@ -42,6 +42,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     }
 
     @Override
+    public void trySetLastModifiedMs(Path file, long millis) {
+        files.trySetLastModifiedMs(file, millis);
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         files.createDirectories(directory);
     }

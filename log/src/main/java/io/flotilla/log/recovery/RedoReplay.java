@@ -173,8 +173,14 @@ public final class RedoReplay {
 
     /** Returns false if there is a gap before something. */
     private boolean write(Path directory, long newest, List<Piece> pieces) throws IOException {
-        try (FileHandle handle = files.open(SegmentFiles.log(directory, newest), FileSystem.Access.WRITE)) {
+        Path segment = SegmentFiles.log(directory, newest);
+        try (FileHandle handle = files.open(segment, FileSystem.Access.WRITE)) {
+            long modifiedMs = files.lastModifiedMs(segment);
             boolean complete = write(handle, newest, pieces);
+            if (files.lastModifiedMs(segment) < modifiedMs) {
+                // The system clock is behind, and would expire a segment without timestamps early.
+                files.trySetLastModifiedMs(segment, modifiedMs);
+            }
             handle.sync();
             return complete;
         }

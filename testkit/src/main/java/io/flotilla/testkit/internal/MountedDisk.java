@@ -56,6 +56,11 @@ final class MountedDisk implements FileSystem {
     }
 
     @Override
+    public void trySetLastModifiedMs(Path file, long millis) {
+        disk.filesOf(file).trySetLastModifiedMs(file, millis);
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         if (!frozen) {
             disk.filesOf(directory).createDirectories(directory);

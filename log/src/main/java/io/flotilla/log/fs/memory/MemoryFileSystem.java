@@ -280,6 +280,15 @@ public final class MemoryFileSystem implements FileSystem {
     }
 
     @Override
+    public synchronized void trySetLastModifiedMs(Path file, long millis) {
+        try {
+            file(file).modifiedMs = millis;
+        } catch (IOException e) {
+            // The file is gone.
+        }
+    }
+
+    @Override
     public synchronized void createDirectories(Path path) throws IOException {
         if (path.getParent() != null) {
             createDirectories(path.getParent());
