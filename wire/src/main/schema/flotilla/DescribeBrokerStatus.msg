@@ -12,7 +12,6 @@ response
     expiryMs     int64       # since the epoch
     remainingMs  int64       # by the broker's clock; negative once it has expired
     lifetimeMs   int64       # from the start of its validity to the end
-    selfSigned   bool        # it is the listener's own, and has no authority
     reloadFailure string     # why the listener's files are unusable now; empty if they load
   connections    int32       # those that count toward max.connections
   maxConnections int32

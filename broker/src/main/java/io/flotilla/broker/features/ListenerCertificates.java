@@ -86,8 +86,6 @@ final class ListenerCertificates {
                 .expiryMs(expiryMs)
                 .remainingMs(expiryMs - environment.clock().millis())
                 .lifetimeMs(expiryMs - first.getNotBefore().toInstant().toEpochMilli())
-                .selfSigned(first.equals(engines.certificate())
-                        && first.getIssuerX500Principal().equals(first.getSubjectX500Principal()))
                 .reloadFailure(tls.reloadFailure())
                 .build();
     }

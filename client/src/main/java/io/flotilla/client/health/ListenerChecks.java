@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 /** The findings about what keeps clients and brokers from connecting: certificates and connection limits. */
 final class ListenerChecks {
+    /** An operator needs this long to react, however short the certificate's life. */
+    private static final Duration MIN_WARNING_PERIOD = Duration.ofDays(1);
+
     private static final Duration MAX_WARNING_PERIOD = Duration.ofDays(7);
 
     /** Leaves room for tools that renew as late as in the last tenth of a certificate's lifetime. */
@@ -45,10 +48,10 @@ final class ListenerChecks {
         return Stream.concat(unusable, expired).toList();
     }
 
-    /** A self-signed certificate gets the whole period, because its successor must first reach every trust store. */
     private static Duration warningPeriod(Certificate certificate) {
-        Duration share = Duration.ofMillis(certificate.lifetimeMs() / WARNING_PERIODS_PER_LIFETIME);
-        return certificate.selfSigned() || share.compareTo(MAX_WARNING_PERIOD) > 0 ? MAX_WARNING_PERIOD : share;
+        long shareMs = certificate.lifetimeMs() / WARNING_PERIODS_PER_LIFETIME;
+        return Duration.ofMillis(
+                Math.max(MIN_WARNING_PERIOD.toMillis(), Math.min(shareMs, MAX_WARNING_PERIOD.toMillis())));
     }
 
     private static boolean expiresWithin(Duration time, Certificate certificate) {

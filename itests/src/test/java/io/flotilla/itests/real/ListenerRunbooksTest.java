@@ -60,9 +60,9 @@ class ListenerRunbooksTest {
         }
         start(3, "SSL");
         awaitHealth(0, "stopped now: 1, 2, 3");
-        issue(2, Duration.ofHours(4));
+        issue(2, Duration.ofHours(36));
         awaitHealth(0, "PEERS of broker 2 depends on the certificate CN=P_384");
-        issue(2, Duration.ofHours(1));
+        issue(2, Duration.ofHours(12));
         awaitHealth(3, "which expires at", "stopped now: 1, 2, 3");
         issue(2, Duration.ofHours(-1));
         awaitHealth(4, "which expired at", "No broker can be stopped");
@@ -78,8 +78,18 @@ class ListenerRunbooksTest {
     }
 
     @Test
+    void aShortLivedCertificateIsHealthyUntilItsLastDay() throws Exception {
+        write("ca.pem", rootValidFor(YEAR));
+        issue(1, Duration.ofDays(3));
+        start(1, "SSL");
+        Await.untilAsserted(() -> assertThat(run(0, "cluster health")).doesNotContain("certificate"));
+        issue(1, Duration.ofHours(23));
+        awaitHealth(3, "CN=P_384, which expires");
+    }
+
+    @Test
     void theChainAndItsAuthorityCountButOtherAuthoritiesDoNot() throws Exception {
-        String expiring = rootValidFor(Duration.ofHours(1));
+        String expiring = rootValidFor(Duration.ofHours(12));
         write("ca.pem", expiring);
         issue(1, YEAR);
         start(1, "SSL");
@@ -90,27 +100,8 @@ class ListenerRunbooksTest {
         awaitHealth(0, "healthy");
         write(
                 "1.pem",
-                withoutRoot(ROOT.signingFor(Duration.ofHours(1))
-                        .intermediate(Kind.P_384)
-                        .signingFor(YEAR)
-                        .issue(Kind.P_256)));
+                withoutRoot(ROOT.intermediate(Kind.P_384).signingFor(YEAR).issue(Kind.P_256)));
         awaitHealth(3, "CN=intermediate, which expires");
-    }
-
-    /** Each of these certificates has been valid for a day. */
-    @Test
-    void aShortLivedCertificateIsHealthyUntilItsRenewalIsOverdue() throws Exception {
-        write("ca.pem", rootValidFor(YEAR));
-        issue(1, Duration.ofHours(8));
-        start(1, "SSL");
-        Await.untilAsserted(() -> assertThat(run(0, "cluster health")).doesNotContain("certificate"));
-        issue(1, Duration.ofHours(4));
-        awaitHealth(0, "CN=P_384, which expires");
-        issue(1, Duration.ofHours(1));
-        awaitHealth(3, "CN=P_384, which expires");
-        Identity selfSigned = ROOT.own();
-        write("1.pem", selfSigned.pem());
-        awaitHealth(3, "CN=P_256 root, which expires");
     }
 
     @Test
