@@ -64,6 +64,7 @@ class TornWriteTest extends RecoveryFixture {
         fixture.open();
         assertThat(fixture.report.cutBytes()).isEqualTo(30);
         assertThat(fixture.log.lastIndex()).isEqualTo(3);
+        fixture.log.committed(3);
         fixture.close();
         write(segment(0), size, next.rewind());
         assertDamaged(segment(0), "");
