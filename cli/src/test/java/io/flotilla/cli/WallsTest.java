@@ -173,6 +173,7 @@ class WallsTest {
                     .or(resideInAnyPackage(
                             "io.flotilla.broker.net..",
                             "io.flotilla.broker.peer..",
+                            "io.flotilla.broker.clock",
                             "io.flotilla.broker.env..",
                             "io.flotilla.broker.memory",
                             "io.flotilla.broker.metrics..",
@@ -268,11 +269,13 @@ class WallsTest {
                     access -> BANNED_CALLS.contains(access.getTargetOwner().getName() + "."
                             + access.getTarget().getName())));
 
-    /** The followers of all loops queue in one IntakeBudget, because a budget must not be divided by the loops. */
+    /** A budget must not be divided by the loops, and no thread may see a clock jump before it is checked. So all loops share these. */
     @ArchTest
     static final ArchRule stateNeedsNoLocks = noMethods()
             .that()
-            .areDeclaredInClassesThat(not(ADAPTERS.or(named("io.flotilla.raft.host.IntakeBudget"))))
+            .areDeclaredInClassesThat(not(ADAPTERS.or(named("io.flotilla.raft.host.IntakeBudget"))
+                    .or(named("io.flotilla.broker.net.ConnectionSlots"))
+                    .or(named("io.flotilla.broker.clock.ClusterClock"))))
             .should()
             .haveModifier(JavaModifier.SYNCHRONIZED);
 

@@ -9,6 +9,7 @@ import io.flotilla.log.fs.ShortageException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -106,29 +107,31 @@ public final class DirectoryCounters implements StampExchange {
     /** Decides when one directory's counter advances, and runs one save at a time. */
     private final class Writer {
         private final LogDirectory directory;
-        private boolean saving;
+        private final AtomicBoolean saving = new AtomicBoolean();
 
-        // As of the last advance.
-        private long rounds = -1;
-        private long idlePeriod;
+        // As of the last advance. A race only adds an advance, which is harmless.
+        private volatile long rounds = -1;
+        private volatile long idlePeriod;
 
         Writer(LogDirectory directory) {
             this.directory = directory;
         }
 
-        synchronized void advanceIfDue(long metadataOffset) {
+        void advanceIfDue(long metadataOffset) {
             long period = clock.millis() / IDLE_PERIOD_MS;
             boolean isDue = rounds != directory.flushRounds() || idlePeriod != period;
-            if (isDue && hasPeers && !saving && directory.identity().formatVersion() >= DirectoryCounter.SINCE_FORMAT) {
+            if (isDue
+                    && hasPeers
+                    && !saving.get()
+                    && directory.identity().formatVersion() >= DirectoryCounter.SINCE_FORMAT) {
                 rounds = directory.flushRounds();
                 idlePeriod = period;
                 directory.counter().advance(run, metadataOffset);
             }
         }
 
-        synchronized void startSave() {
-            if (!saving && directory.failure() == null && directory.counter().hasChanges()) {
-                saving = true;
+        void startSave() {
+            if (directory.failure() == null && directory.counter().hasChanges() && saving.compareAndSet(false, true)) {
                 directory.blocking().execute(this::save);
             }
         }
@@ -142,9 +145,7 @@ public final class DirectoryCounters implements StampExchange {
             } catch (IOException e) {
                 directory.fail("its counter cannot be written", e);
             } finally {
-                synchronized (this) {
-                    saving = false;
-                }
+                saving.set(false);
             }
             if (!Objects.equals(before, directory.counter().published())) {
                 onPublished.run();

@@ -42,8 +42,8 @@ public final class DiskTrends {
         this.reserveBytes = reserveBytes;
     }
 
-    /** Takes a sample if one is due. Call every few seconds, once the broker has begun to open its replicas. */
-    public synchronized void tick() {
+    /** Takes a sample if one is due. Call every few seconds on one loop, once the broker has begun to open its replicas. */
+    public void tick() {
         // A replica that opens later would look like growth.
         if (newer == null
                 ? replicas.opening().waiting() == 0

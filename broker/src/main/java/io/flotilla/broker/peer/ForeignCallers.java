@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.wire.message.ClusterIdentity;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -16,7 +17,7 @@ final class ForeignCallers {
     private static final int MAX_CALLERS = 32;
 
     private final Clock clock;
-    private final Map<Integer, Call> calls = new TreeMap<>();
+    private final Map<Integer, Call> calls = new ConcurrentHashMap<>();
 
     private record Call(ClusterIdentity cluster, long nanos) {}
 
@@ -25,7 +26,7 @@ final class ForeignCallers {
     }
 
     /** Notes a refused handshake, and logs the first of a series. */
-    synchronized void refused(int nodeId, ClusterIdentity cluster, ClusterIdentity own) {
+    void refused(int nodeId, ClusterIdentity cluster, ClusterIdentity own) {
         expire();
         if (calls.size() >= MAX_CALLERS && !calls.containsKey(nodeId)) {
             return;
@@ -41,7 +42,7 @@ final class ForeignCallers {
     }
 
     /** Returns their clusters by node id. */
-    synchronized Map<Integer, ClusterIdentity> clusters() {
+    Map<Integer, ClusterIdentity> clusters() {
         expire();
         Map<Integer, ClusterIdentity> clusters = new TreeMap<>();
         calls.forEach((nodeId, call) -> clusters.put(nodeId, call.cluster()));

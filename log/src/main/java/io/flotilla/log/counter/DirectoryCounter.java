@@ -4,10 +4,11 @@ import io.flotilla.log.fs.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ public final class DirectoryCounter {
     private static final long UNHANDLED = Long.MAX_VALUE;
 
     private final Supplier<UUID> directoryId;
-    private volatile CounterState current;
+    private final AtomicReference<CounterState> latest;
 
     /** Guards {@link #file}, {@link #closed} and changes of {@link #stored}. */
     private final Lock writing;
@@ -45,7 +46,7 @@ public final class DirectoryCounter {
         this.writing = files.newLock();
         this.file = new CounterFile(files, directory.resolve(FILE));
         this.stored = file.read();
-        this.current = stored;
+        this.latest = new AtomicReference<>(stored);
     }
 
     /**
@@ -55,25 +56,27 @@ public final class DirectoryCounter {
      * @param metadataOffset of the cluster metadata that the replicas follow; -1 before they open
      */
     public void advance(long run, long metadataOffset) {
-        update(state -> state.advance(run, state.lostUntil() == UNHANDLED ? -1 : metadataOffset));
+        latest.updateAndGet(state -> state.advance(run, state.lostUntil() == UNHANDLED ? -1 : metadataOffset));
     }
 
     /** The stamp for peers, or null. There is none while a rollback is known only in memory, because it would replace their evidence. */
     public @Nullable DirectoryStamp published() {
         CounterHistory durable = written ? stored.history() : CounterHistory.EMPTY;
-        return durable.runs().isEmpty() || durable.count() <= current.history().floor()
+        return durable.runs().isEmpty()
+                        || durable.count() <= current().history().floor()
                 ? null
                 : new DirectoryStamp(directoryId.get(), durable.lastRun().id(), durable.count());
     }
 
     /** Whether a stamp shows a state of this directory that its files have lost. */
     public boolean lacks(DirectoryStamp stamp) {
-        return stamp.directory().equals(directoryId.get()) && !current.history().includes(stamp);
+        return stamp.directory().equals(directoryId.get())
+                && !current().history().includes(stamp);
     }
 
     /** Records that the directory {@link #lacks} this stamp. Other stamps that the same rollback lost no longer count. */
     public void markRolledBack(DirectoryStamp lost) {
-        update(state ->
+        latest.updateAndGet(state ->
                 new CounterState(state.history().skipPast(lost), state.metadataOffset(), UNHANDLED, state.peers()));
     }
 
@@ -84,28 +87,29 @@ public final class DirectoryCounter {
 
     /** Records durably that each replica here knows of the rollback. See {@link #lostUntil}. */
     public void finishRollback(long lostUntil) throws IOException {
-        update(state -> new CounterState(state.history(), state.metadataOffset(), lostUntil, state.peers()));
+        latest.updateAndGet(
+                state -> new CounterState(state.history(), state.metadataOffset(), lostUntil, state.peers()));
         save();
     }
 
     /** The metadata offset before which this directory may have held logs that a rollback removed; -1 without a rollback. */
     public long lostUntil() {
-        return current.lostUntil();
+        return current().lostUntil();
     }
 
     /** The metadata offset that the replicas had followed when the counter last advanced, or -1. */
     public long metadataOffset() {
-        return current.metadataOffset();
+        return current().metadataOffset();
     }
 
     /** Takes another broker's newest stamps. That broker must first have checked those that they replace. */
     public void remember(int broker, List<DirectoryStamp> stamps) {
-        update(state -> state.withStamps(broker, stamps));
+        latest.updateAndGet(state -> state.withStamps(broker, stamps));
     }
 
     /** The newest stamp of each directory that another broker has, or has had. */
     public List<DirectoryStamp> stampsOf(int broker) {
-        return current.stampsOf(broker);
+        return current().stampsOf(broker);
     }
 
     /** Like {@link #stampsOf}, as a restart would find them. */
@@ -113,14 +117,13 @@ public final class DirectoryCounter {
         return stored.stampsOf(broker);
     }
 
-    private synchronized void update(UnaryOperator<CounterState> change) {
-        CounterState before = current;
-        current = change.apply(before);
+    private CounterState current() {
+        return Objects.requireNonNull(latest.get());
     }
 
     /** Whether {@link #save} has anything to write. */
     public boolean hasChanges() {
-        return !current.equals(stored);
+        return !current().equals(stored);
     }
 
     /** Makes the changes durable. After a {@link io.flotilla.log.fs.ShortageException}, the caller may retry. */
@@ -128,7 +131,7 @@ public final class DirectoryCounter {
         writing.lock();
         try {
             if (!closed && hasChanges()) {
-                CounterState state = current;
+                CounterState state = current();
                 file.write(state);
                 stored = state;
                 written = true;
