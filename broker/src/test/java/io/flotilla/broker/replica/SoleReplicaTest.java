@@ -83,7 +83,11 @@ class SoleReplicaTest {
         produce("b");
         reassign(1, 2, 3);
         produce("c");
-        killAndDamage(1, end + 65);
+        cluster.kill(1);
+        // With intact batches behind the corruption, the peers would repair it.
+        for (long position = written(1) - 1; position >= end; position--) {
+            cluster.broker(1).files.flip(SEGMENT, position, 1);
+        }
         cluster.awaitLeaderOtherThan(1);
         produce("d");
         cluster.start(1);
