@@ -1,12 +1,13 @@
 package io.flotilla.sim.faults;
 
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.meta.JournalContent;
 import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.recovery.RedoReplay;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.SegmentFiles;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -28,8 +30,8 @@ final class HonestCrash {
     private static final Set<String> MARKERS =
             Set.of("forgetful", "outdated", "incomplete", "write-caching", "shared", "moved-from");
 
-    private final FileSystem intact;
-    private final FileSystem damaged;
+    private final MemoryFileSystem intact;
+    private final MemoryFileSystem damaged;
     private final Path directory;
     private final Path file;
     private final LastStop stop;
@@ -40,7 +42,7 @@ final class HonestCrash {
     private final int changedAt;
 
     /** The file must be readable on both disks, or missing on the damaged one. */
-    HonestCrash(FileSystem intact, FileSystem damaged, Path directory, Path file) throws IOException {
+    HonestCrash(MemoryFileSystem intact, MemoryFileSystem damaged, Path directory, Path file) throws IOException {
         this.intact = intact;
         this.damaged = damaged;
         this.directory = directory;
@@ -102,18 +104,8 @@ final class HonestCrash {
                 .allMatch(base -> base <= SegmentFiles.number(name, SegmentFiles.LOG));
     }
 
-    /** Whether the damage takes a record that the vote journal knows to be committed. */
+    /** Whether the damage takes a record that the vote journal knows to be committed, and that the redo journal does not restore. */
     private boolean reachesCommitMark(List<PartitionLog> logs) throws IOException {
-        long markedOffset = markedOffset(logs);
-        BatchCursor batches = new BatchCursor().wrap(Unpooled.wrappedBuffer(before));
-        int end = 0;
-        while (batches.next() == BatchCursor.Step.BATCH && batches.batch().baseOffset() < markedOffset) {
-            end += batches.batch().sizeInBytes();
-        }
-        return changedAt < end;
-    }
-
-    private long markedOffset(List<PartitionLog> logs) throws IOException {
         for (var group : JournalContent.read(intact, directory.resolve(HardStateJournal.FILE))
                 .groups()) {
             for (PartitionLog log : logs) {
@@ -121,10 +113,29 @@ final class HonestCrash {
                         && file.startsWith(directory.resolve(log.id().directoryName()))
                         && group.committed() >= log.firstIndex()
                         && group.committed() <= log.committedIndex()) {
-                    return log.offsetAfter(group.committed());
+                    byte[] whole = afterReplay(intact, log);
+                    int lostFrom = Arrays.mismatch(whole, afterReplay(damaged, log));
+                    return lostFrom >= 0 && lostFrom < positionOf(log.offsetAfter(group.committed()), whole);
                 }
             }
         }
-        return 0;
+        return false;
+    }
+
+    private byte[] afterReplay(MemoryFileSystem disk, PartitionLog log) throws IOException {
+        MemoryFileSystem copy = disk.copy();
+        MetaProperties owner = MetaProperties.read(copy, directory).orElseThrow(() -> new IOException("no identity"));
+        RedoReplay.read(copy, directory, owner, Map.of(log.id().group(), file.getParent()))
+                .run(Runnable::run, stop);
+        return copy.exists(file) ? SmallFiles.read(copy, file) : new byte[0];
+    }
+
+    private static int positionOf(long offset, byte[] segment) {
+        BatchCursor batches = new BatchCursor().wrap(Unpooled.wrappedBuffer(segment));
+        int position = 0;
+        while (batches.next() == BatchCursor.Step.BATCH && batches.batch().baseOffset() < offset) {
+            position += batches.batch().sizeInBytes();
+        }
+        return position;
     }
 }
