@@ -6,6 +6,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
@@ -152,6 +153,32 @@ class MetadataSnapshotsTest {
         awaitEqualImages(1, 2, 3);
         assertThat(cluster.broker(1).disk().files().list(DATA))
                 .anyMatch(name -> name.startsWith("__cluster_metadata") && name.endsWith("-stray"));
+    }
+
+    /** After a clean stop the log opens unchecked, and the peers answer the repair before they have a leader. */
+    @Test
+    void anOpenLogDropsCorruptionThatThePeersHaveDropped() throws IOException {
+        start();
+        cluster.run(2_000);
+        cluster.broker(1).stop();
+        cluster.runUntil(() -> !cluster.broker(1).isRunning());
+        MemoryFileSystem corrupt = cluster.broker(1).disk().copy();
+        corrupt.flip(LOG.resolve("00000000000000000000.log"), 300, 1);
+        cluster.broker(1).disk().restoreDamaged(corrupt, false);
+        awaitLeaderOtherThan(1);
+        changeUntilDropped();
+        cluster.run(2_000);
+        IntStream.of(2, 3).forEach(id -> cluster.broker(id).kill());
+        IntStream.of(2, 3).forEach(id -> cluster.broker(id).start());
+        cluster.run(20);
+
+        cluster.broker(1).setDiskDelay(2_000_000);
+        cluster.broker(1).start();
+        cluster.runUntil(() -> metadata(1) != null && metadata(1).isRepairing());
+
+        awaitEqualImages(1, 2, 3);
+        cluster.runUntil(() -> !metadata(1).isRepairing());
+        assertThat(metadata(1).isFailed()).isFalse();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedSpot;
@@ -161,6 +162,10 @@ final class ReplicaRepair {
      * the next when that is a full member again.
      */
     private void considerRebuild(DamagedSpot spot, List<Integer> members) {
+        if (replica.id().equals(PartitionId.METADATA)) {
+            // The peers have a later snapshot, which drops the corrupt range here too. A new log would take a restart.
+            return;
+        }
         long committed = log.committedIndex();
         peers.positions(members, replica.id())
                 .whenCompleteAsync(
