@@ -118,6 +118,10 @@ public final class SimDisk {
         return failures;
     }
 
+    void addFailures(int count) {
+        failures += count;
+    }
+
     /** How often a read has failed so far, which a broker must survive unless it is opening its logs. */
     int failedReads() {
         return failedReads;

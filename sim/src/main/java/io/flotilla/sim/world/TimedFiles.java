@@ -78,6 +78,17 @@ final class TimedFiles extends WrappedFileSystem {
             unsyncedBytes += bytes;
         }
 
+        /** An append checks the size of a segment that it reopens, so this failure is a failed write. */
+        @Override
+        public long size() throws IOException {
+            int failedReads = disk.failedReads();
+            try {
+                return handle.size();
+            } finally {
+                disk.addFailures(disk.failedReads() - failedReads);
+            }
+        }
+
         @Override
         public void sync() throws IOException {
             long bytes = unsyncedBytes;
