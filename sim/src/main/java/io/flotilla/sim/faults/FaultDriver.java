@@ -433,6 +433,7 @@ public final class FaultDriver {
             broker.disk().heal();
             if (broker.isRunning()) {
                 SimProcess process = broker.process();
+                broker.correctClock();
                 process.resetDiskDelay();
                 process.resumeDisk();
                 resume(broker, process);

@@ -159,6 +159,12 @@ public final class SimBroker {
         clockErrorMs = millis;
     }
 
+    /** Sets the running broker's clock right. Small jumps can add up to an error that leaves it unfit to lead. */
+    public void correctClock() {
+        clockErrorMs = 0;
+        process.resetWallClock();
+    }
+
     /** The process may stop by itself while {@code isDecommissioned} holds; {@code then} runs when it has. */
     public void onDecommission(BooleanSupplier isDecommissioned, Runnable then) {
         decommissioned = isDecommissioned;

@@ -194,6 +194,11 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
         wallOffsetMs += millis;
     }
 
+    /** Undoes all jumps. */
+    void resetWallClock() {
+        wallOffsetMs = 0;
+    }
+
     /** How long in truth it takes until this process believes that so much time has passed. */
     long trueDuration(long nanos) {
         return (long) (nanos / (1 + drift));
