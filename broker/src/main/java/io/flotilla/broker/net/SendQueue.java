@@ -36,6 +36,7 @@ final class SendQueue {
                 loop.execute(drainAndFlush);
             } catch (RejectedExecutionException e) {
                 // The loop has ended, so only the senders can empty the queue.
+                waking.set(false);
                 drainTo(ByteBuf::release);
             }
         }

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -66,7 +67,12 @@ final class PeerCalls {
         if (loop.inEventLoop()) {
             send.run();
         } else {
-            loop.execute(send);
+            try {
+                loop.execute(send);
+            } catch (RejectedExecutionException loopHasEnded) {
+                frame.release();
+                throw loopHasEnded;
+            }
         }
         return (CompletableFuture<R>) response;
     }
