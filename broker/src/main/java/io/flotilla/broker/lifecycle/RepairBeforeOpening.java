@@ -194,6 +194,10 @@ final class RepairBeforeOpening {
                 trim();
             } else if (spot.isCommitted()) {
                 considerBeginningAnew(spot);
+            } else if (losses == Losses.FETCHED) {
+                // Recovery could not truncate the log here: a segment is missing that was empty at the last snapshot.
+                isMisfit = true;
+                considerBeginningAnew(spot);
             } else if (isOverdue || unhelpful.containsAll(members())) {
                 losses = Losses.FETCHED;
                 attempt();

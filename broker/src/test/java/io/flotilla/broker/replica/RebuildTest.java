@@ -175,6 +175,24 @@ class RebuildTest {
         awaitCopiedAnew(damaged);
     }
 
+    /** No peer has a batch that could restore it. */
+    @Test
+    void aLogThatLostItsEmptyLastSegmentIsReplicatedAgain() throws IOException {
+        int leader = cluster.awaitLeader();
+        int damaged = leader % 3 + 1;
+        cluster.produce(leader, Batches.of("a"));
+        cluster.awaitEqualReplicas();
+        cluster.loop.execute(() -> cluster.replica(damaged).log().retention().rollIfOlderThan(1, Long.MAX_VALUE / 2));
+        cluster.loop.advance(1_000);
+        cluster.stop(damaged);
+        cluster.broker(damaged).files.delete(DATA.resolve(TestCluster.TOPIC + "-0/00000000000000000001.log"));
+
+        cluster.start(damaged);
+
+        awaitCopiedAnew(damaged);
+        cluster.awaitEqualReplicas();
+    }
+
     private void cacheWrites() {
         cluster.configureTopic(Map.of("segment.bytes", String.valueOf(SEGMENT_BYTES), "write.caching", "true"));
     }
