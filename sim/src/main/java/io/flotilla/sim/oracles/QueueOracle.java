@@ -34,6 +34,9 @@ public final class QueueOracle {
     /** The logs whose queues have stayed small since they were last empty. The backlog of a disk fault may take longer. */
     private Map<Replica, Wait> waits = Map.of();
 
+    /** Time left for catching up after a fault. A round counts no segment rolls, and a long backlog has dozens for each log. */
+    private long graceNanos;
+
     public QueueOracle(SimWorld world, SimBroker broker, long followerBytes) {
         this.world = world;
         this.broker = broker;
@@ -45,7 +48,8 @@ public final class QueueOracle {
         world.after(INTERVAL, this::check);
         if (broker.isRunning()) {
             checkFollowers();
-            waits = diskWorks() ? checkWaits() : Map.of();
+            graceNanos = diskWorks() ? Math.max(0, graceNanos - INTERVAL) : graceNanos + INTERVAL / 2;
+            waits = graceNanos == 0 ? checkWaits() : Map.of();
         }
     }
 
