@@ -233,7 +233,10 @@ final class RecoverySimulation {
 
     private boolean hasMetSurvivor(SimBroker broker) {
         Replica metadata = broker.broker().replicas().metadata();
-        return metadata != null && metadata.leaderId() == survivor.id();
+        Replica recovered = survivor.broker().replicas().metadata();
+        // The survivor stops leading if it has readmitted the other old voter just before that one's crash.
+        return metadata != null
+                && (recovered.isLeading() ? metadata.leaderId() == survivor.id() : metadata.term() == recovered.term());
     }
 
     /** Starts all brokers, and restarts those that ask for it, until every replica votes. */
