@@ -6,7 +6,9 @@ import io.flotilla.broker.lifecycle.FoundLogs;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.Damage;
+import io.flotilla.log.model.LogId;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.record.EmptyBatch;
 import io.netty.buffer.ByteBuf;
@@ -191,6 +193,24 @@ class RebuildTest {
 
         awaitCopiedAnew(damaged);
         cluster.awaitEqualReplicas();
+    }
+
+    @Test
+    void aCorruptTopicNameIsRewritten() throws IOException {
+        int damaged = cluster.awaitLeader() % 3 + 1;
+        cluster.produce(cluster.awaitLeader(), Batches.of("a"));
+        cluster.awaitEqualReplicas();
+        LogId id = cluster.replica(damaged).log().id();
+        Path log = DATA.resolve(id.directoryName());
+        cluster.stop(damaged);
+        PartitionMetadata.restore(cluster.broker(damaged).files, log, new LogId("garbled", id.topicId(), 0));
+
+        cluster.start(damaged);
+
+        cluster.await(() -> isWhole(damaged));
+        cluster.awaitEqualReplicas();
+        assertThat(PartitionMetadata.read(cluster.broker(damaged).files, log).id())
+                .isEqualTo(id);
     }
 
     private void cacheWrites() {

@@ -225,7 +225,9 @@ final class OpenLogs {
         }
         PartitionMetadata metadata = PartitionMetadata.find(files, directory);
         LogId owner = metadata == null ? null : metadata.id();
-        if (owner == null && (request.losses() == Losses.ACCEPTED || isKnown(id, journal))) {
+        // Not every file has a CRC. With the right topic id and partition, only the name can be corrupt.
+        boolean isCorrupt = owner == null || (!id.equals(owner) && id.group().equals(owner.group()));
+        if (isCorrupt && (request.losses() == Losses.ACCEPTED || isKnown(id, journal))) {
             restoreOwner(request);
         } else if (!id.equals(owner)) {
             return foreign(request, owner);
