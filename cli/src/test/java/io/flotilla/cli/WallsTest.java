@@ -198,7 +198,7 @@ class WallsTest {
                             "io.flotilla.broker.config..",
                             "io.flotilla.broker.env",
                             "io.flotilla.broker.net.tls",
-                            "io.flotilla.broker.security.jwt",
+                            "io.flotilla.broker.authn.jwt",
                             "io.flotilla.broker.http.server")))
                     .and(not(belongToAnyOf(Operation.class, ResourceType.class))));
 

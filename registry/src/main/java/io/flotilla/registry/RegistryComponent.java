@@ -15,7 +15,7 @@ import io.flotilla.broker.memory.Lease;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.tier.restore.SchemaMerge;
+import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.registry.api.Admission;
 import io.flotilla.registry.api.Backend;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.balance;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.wire.message.DescribeBalanceRequest;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.balance;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.controller.BalanceChanges;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;

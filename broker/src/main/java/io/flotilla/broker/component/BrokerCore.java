@@ -1,5 +1,6 @@
 package io.flotilla.broker.component;
 
+import io.flotilla.broker.authn.Authenticator;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
@@ -11,7 +12,6 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.audit.AuditEvent;
-import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.broker.table.TableHost;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

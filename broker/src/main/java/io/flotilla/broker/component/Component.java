@@ -4,7 +4,7 @@ import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
-import io.flotilla.broker.tier.restore.SchemaMerge;
+import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.model.LogId;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
-import io.flotilla.broker.tier.restore.SchemaMerge;
+import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.model.LogId;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.flotilla.broker.core;
 
+import io.flotilla.broker.authn.Authenticator;
+import io.flotilla.broker.authn.Authenticators;
 import io.flotilla.broker.component.BrokerCore;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.listeners.ListenerSettings;
@@ -13,8 +15,6 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.audit.AuditEvent;
-import io.flotilla.broker.security.authn.Authenticator;
-import io.flotilla.broker.security.authn.Authenticators;
 import io.flotilla.broker.table.TableHost;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,10 +1,10 @@
 package io.flotilla.broker.dispatch;
 
+import io.flotilla.broker.authn.Authenticator;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.security.Principal;
-import io.flotilla.broker.security.authn.Authenticator;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

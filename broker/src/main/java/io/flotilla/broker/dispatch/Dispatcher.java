@@ -1,5 +1,6 @@
 package io.flotilla.broker.dispatch;
 
+import io.flotilla.broker.authn.Authenticator;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.dispatch.steering.Steering;
@@ -13,7 +14,6 @@ import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Route;
-import io.flotilla.broker.security.authn.Authenticator;
 import io.flotilla.wire.message.ApiMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;

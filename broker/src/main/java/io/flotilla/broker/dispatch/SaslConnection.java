@@ -2,13 +2,13 @@ package io.flotilla.broker.dispatch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.broker.authn.Authenticator;
+import io.flotilla.broker.authn.SaslSession;
+import io.flotilla.broker.authn.SaslStep;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.security.Principal;
-import io.flotilla.broker.security.authn.Authenticator;
-import io.flotilla.broker.security.authn.SaslSession;
-import io.flotilla.broker.security.authn.SaslStep;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;

@@ -1,10 +1,11 @@
 package io.flotilla.broker.features;
 
+import io.flotilla.broker.authn.Authenticators;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.component.ComponentProvider;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.core.CoreView;
-import io.flotilla.broker.security.authn.Authenticators;
+import io.flotilla.broker.features.monitoring.HttpComponent;
 import io.flotilla.broker.table.TableHost;
 import java.util.ArrayList;
 import java.util.List;

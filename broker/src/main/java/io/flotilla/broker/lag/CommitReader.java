@@ -1,6 +1,5 @@
 package io.flotilla.broker.lag;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.GroupActivity;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -10,7 +9,8 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.share.state.ShareOffsets;
+import io.flotilla.broker.replica.PartitionCalls;
+import io.flotilla.broker.sharestate.ShareOffsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.lag;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;

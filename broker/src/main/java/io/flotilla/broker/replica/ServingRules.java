@@ -1,6 +1,6 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.share.state.ShareStateStore;
+import io.flotilla.broker.sharestate.ShareStateStore;
 
 /**
  * What a replica's promises to clients hang on, each one line. Not a setting: {@link #SERVING} is what runs. They are methods of

@@ -1,4 +1,4 @@
-/** Who a connection belongs to. The packages below authenticate, authorize and audit. */
+/** Who a connection belongs to. The packages below authorize and audit. */
 @NullMarked
 package io.flotilla.broker.security;
 

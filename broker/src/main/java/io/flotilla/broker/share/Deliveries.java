@@ -3,7 +3,7 @@ package io.flotilla.broker.share;
 import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.config.GroupConfig.Waits;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.share.state.ShareStateStore;
+import io.flotilla.broker.sharestate.ShareStateStore;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MeasureLagResponse.Queue;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.share.deadletter.DeadLetterWriter;
-import io.flotilla.broker.share.state.ShareStateStore;
+import io.flotilla.broker.sharestate.ShareStateStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;

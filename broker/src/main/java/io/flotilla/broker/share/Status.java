@@ -1,6 +1,6 @@
 package io.flotilla.broker.share;
 
-import io.flotilla.broker.share.state.DeliveryState;
+import io.flotilla.broker.sharestate.DeliveryState;
 
 /**
  * What a share partition knows about a record.

@@ -2,8 +2,8 @@ package io.flotilla.broker.share;
 
 import io.flotilla.broker.share.Status.State;
 import io.flotilla.broker.share.Status.Storage;
-import io.flotilla.broker.share.state.ShareState;
-import io.flotilla.broker.share.state.StateRange;
+import io.flotilla.broker.sharestate.ShareState;
+import io.flotilla.broker.sharestate.StateRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

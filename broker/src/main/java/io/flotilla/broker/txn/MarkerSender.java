@@ -1,9 +1,9 @@
 package io.flotilla.broker.txn;
 
-import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.LeaderTable;

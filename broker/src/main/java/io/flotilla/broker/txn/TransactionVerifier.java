@@ -2,8 +2,8 @@ package io.flotilla.broker.txn;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.VerificationGuard;
-import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;

@@ -1,11 +1,11 @@
 package io.flotilla.broker.component;
 
-import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.coordinator.StateMachine;
+import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.model.LogId;

@@ -7,7 +7,7 @@ import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.RecordType;
-import io.flotilla.broker.mirror.rules.MirroredSettings;
+import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.CreateTopicsRequest;

@@ -2,7 +2,7 @@ package io.flotilla.broker.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.share.state.ShareState;
+import io.flotilla.broker.sharestate.ShareState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -22,21 +22,31 @@ class LoggerNamesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "AuthenticationComponent, features.AuthenticationComponent",
-        "BoundListeners, features.BoundListeners",
+        "AuthenticationComponent, features.connections.AuthenticationComponent",
+        "BoundListeners, features.connections.BoundListeners",
         "BrokerParts, core.BrokerParts",
-        "ControllerComponent, features.ControllerComponent",
-        "InSyncComponent, features.InSyncComponent",
-        "InitialUsers, features.InitialUsers",
+        "ControllerComponent, features.cluster.ControllerComponent",
+        "InSyncComponent, features.partitions.InSyncComponent",
+        "InitialUsers, features.connections.InitialUsers",
         "MetadataBirth, core.MetadataBirth",
         "Readiness, core.Readiness",
-        "RestoreComponent, tier.cluster.StateBackups",
-        "TierComponent, features.TierComponent",
+        "RestoreComponent, clusterbackup.StateBackups",
+        "TierComponent, features.objectstore.TierComponent",
         "controller.EvenFactorPolicy, controller.rules.EvenFactorPolicy",
         "controller.NewSettings, controller.rules.NewSettings",
+        "controller.client.BrokerRegistrar, metadata.client.BrokerRegistrar",
+        "controller.client.TopicCreator, metadata.client.TopicCreator",
+        "coordinator.topic.FeatureGate, internaltopic.FeatureGate",
+        "features.MaintenanceComponent, features.partitions.MaintenanceComponent",
+        "features.MemoryComponent, features.monitoring.MemoryComponent",
         "group.Rebalances, group.classic.Rebalances",
         "replica.ElectionLog, replica.report.ElectionLog",
-        "replica.ProducerLimit, replica.produce.ProducerLimit"
+        "replica.ProducerLimit, replica.produce.ProducerLimit",
+        "security.authn.IssuerKeys, authn.IssuerKeys",
+        "security.authn.KerberosService, authn.KerberosService",
+        "security.authn.LoginEvents, authn.LoginEvents",
+        "share.state.ShareStateMachine, sharestate.ShareStateMachine",
+        "txn.partition.HangingTransactions, txnpartition.HangingTransactions"
     })
     void aLevelUnderTheOldNameTakesEffect(String oldName, String className)
             throws ReflectiveOperationException, JoranException {

@@ -1,8 +1,8 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.share.state.DeliveryState;
-import io.flotilla.broker.share.state.ShareState;
-import io.flotilla.broker.share.state.ShareStateStore;
+import io.flotilla.broker.sharestate.DeliveryState;
+import io.flotilla.broker.sharestate.ShareState;
+import io.flotilla.broker.sharestate.ShareStateStore;
 import java.util.concurrent.CompletableFuture;
 
 /** Replicas that break one promise each, for the simulator to catch. In this package because only it can break them. */

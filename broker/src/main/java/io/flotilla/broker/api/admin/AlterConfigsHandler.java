@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;

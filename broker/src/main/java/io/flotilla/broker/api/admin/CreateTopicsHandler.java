@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.quota.Quotas;

@@ -1,10 +1,10 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.ClusterView.PartitionView;
 import io.flotilla.broker.request.Access;

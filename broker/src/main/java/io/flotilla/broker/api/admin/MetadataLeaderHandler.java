@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.quota.Quotas;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.balance;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;

@@ -19,7 +19,7 @@ import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.txn.partition.VerifiedAppends;
+import io.flotilla.broker.txnpartition.VerifiedAppends;
 import io.flotilla.broker.validation.CheckedAppends;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.loop.TaskBatch;

@@ -1,10 +1,10 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;

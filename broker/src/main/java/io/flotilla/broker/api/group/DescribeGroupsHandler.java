@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupDescription;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
-import io.flotilla.broker.coordinator.topic.Coordinators;
+import io.flotilla.broker.internaltopic.Coordinators;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;

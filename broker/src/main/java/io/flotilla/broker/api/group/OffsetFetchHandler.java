@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
@@ -9,6 +8,7 @@ import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;

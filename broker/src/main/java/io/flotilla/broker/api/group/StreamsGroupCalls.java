@@ -2,9 +2,9 @@ package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.streams.StreamsGroups;
+import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.security.Principal;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,9 +1,9 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.group.streams.topology.Status;
+import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.broker.security.audit.AuditLog;

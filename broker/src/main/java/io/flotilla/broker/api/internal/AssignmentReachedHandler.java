@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.internal;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;

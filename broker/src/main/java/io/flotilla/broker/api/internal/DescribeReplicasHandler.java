@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.internal;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lifecycle.Replicas;
@@ -12,6 +11,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.ClusterIds;
 import io.flotilla.broker.remote.StoreHealth;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.request.Access;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.security;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.AclChanges;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.security;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.Access;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.security;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.controller.AclChanges;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.audit.Change;

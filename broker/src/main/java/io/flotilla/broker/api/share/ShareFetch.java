@@ -1,10 +1,10 @@
 package io.flotilla.broker.api.share;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.share.ShareSessions.Session;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.RequestContext;

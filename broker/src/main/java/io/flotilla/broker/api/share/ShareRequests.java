@@ -1,12 +1,12 @@
 package io.flotilla.broker.api.share;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.share.ShareSessions.Member;
 import io.flotilla.broker.coordinator.CoordinatorException;
-import io.flotilla.broker.coordinator.topic.FeatureGate;
+import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;

@@ -1,11 +1,11 @@
 package io.flotilla.broker.api.sharegroup;
 
-import io.flotilla.broker.api.data.PartitionCalls;
-import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.group.membership.TopicPartitions;
+import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListOffsetsRequest;

@@ -2,9 +2,9 @@ package io.flotilla.broker.api.sharegroup;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.coordinator.topic.FeatureGate;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.share.ShareGroups;
+import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.request.Route;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.sharegroup;
 
-import io.flotilla.broker.api.data.PartitionCalls;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;

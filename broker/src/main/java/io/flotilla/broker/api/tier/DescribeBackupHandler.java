@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.tier;
 
+import io.flotilla.broker.clusterbackup.StateBackups;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -7,12 +8,11 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.tier.BackupStatus;
 import io.flotilla.broker.tier.TieredPartitions;
 import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.cluster.StateBackups;
-import io.flotilla.broker.tier.restore.RemoteCalls;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBackupRequest;

@@ -1,14 +1,14 @@
 package io.flotilla.broker.api.tier;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
+import io.flotilla.broker.clusterbackup.StateRestore;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.broker.tier.cluster.StateRestore;
-import io.flotilla.broker.tier.restore.RemoteCalls;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RestoreClusterRequest;

@@ -1,16 +1,16 @@
 package io.flotilla.broker.api.tier;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.TopicRestore;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.broker.tier.restore.RemoteCalls;
-import io.flotilla.broker.tier.restore.TopicRestore;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RestoreTopicRequest;

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.tier;
 
+import io.flotilla.broker.clusterbackup.StateBackups;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Environment;
@@ -9,11 +10,10 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.cluster.StateBackups;
 import io.flotilla.broker.tier.generation.BackupCheck;
-import io.flotilla.broker.tier.restore.RemoteCalls;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.CorruptObjectException;

@@ -1,19 +1,19 @@
 package io.flotilla.broker.api.tier;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.restore.ObjectCheck;
+import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.tier.restore.ObjectCheck;
-import io.flotilla.broker.tier.restore.RemoteCalls;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

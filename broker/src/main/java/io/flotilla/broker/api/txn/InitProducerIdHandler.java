@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.txn;
 
-import io.flotilla.broker.controller.client.ProducerIds;
+import io.flotilla.broker.metadata.client.ProducerIds;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.txn;
 
-import io.flotilla.broker.api.data.PartitionCalls;
 import io.flotilla.broker.coordinator.CoordinatorException;
-import io.flotilla.broker.coordinator.topic.FeatureGate;
+import io.flotilla.broker.internaltopic.FeatureGate;
+import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -10,7 +10,7 @@ import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.txn.TxnPartition;
-import io.flotilla.broker.txn.partition.MarkerWriter;
+import io.flotilla.broker.txnpartition.MarkerWriter;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.config.properties.AuthorizerProperties;
-import io.flotilla.broker.mirror.rules.MirroredAcls;
+import io.flotilla.broker.metadata.mirror.MirroredAcls;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Operation;
 import java.util.List;

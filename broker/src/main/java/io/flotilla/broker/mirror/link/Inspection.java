@@ -9,7 +9,7 @@ import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
-import io.flotilla.broker.mirror.rules.MirroredSettings;
+import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import io.flotilla.broker.mirror.rules.ShortTombstones;
 import io.flotilla.broker.mirror.rules.SourceVersions;
 import io.flotilla.broker.mirror.source.SourceCluster;

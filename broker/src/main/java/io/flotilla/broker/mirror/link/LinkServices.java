@@ -1,14 +1,14 @@
 package io.flotilla.broker.mirror.link;
 
-import io.flotilla.broker.api.admin.MetadataLeader;
 import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.mirror.source.SourceCluster;

@@ -2,6 +2,7 @@ package io.flotilla.broker.mirror.rules;
 
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

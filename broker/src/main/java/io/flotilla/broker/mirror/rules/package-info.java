@@ -1,4 +1,4 @@
-/** Which topics, settings and ACLs of a source a mirror link copies. Pure functions, shared by the link and {@code flotilla mirror check}. */
+/** Which topics a mirror link copies, and what it needs of their source. Pure functions, shared by the link and {@code flotilla mirror check}. */
 @NullMarked
 package io.flotilla.broker.mirror.rules;
 

@@ -1,9 +1,9 @@
 package io.flotilla.broker.mirror.verify;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.coordinator.topic.BrokerChannel;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;

@@ -6,6 +6,7 @@ import io.flotilla.broker.api.internal.ProducerIdBlockHandler;
 import io.flotilla.broker.api.internal.RegisterBrokerHandler;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.controller.ClusterController;
+import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.LedPartition;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.ReplicaListener;

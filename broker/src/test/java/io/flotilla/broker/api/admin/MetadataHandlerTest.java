@@ -3,11 +3,11 @@ package io.flotilla.broker.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.quorum.NodeSet;

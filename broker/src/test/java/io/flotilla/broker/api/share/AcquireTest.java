@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestTransactions;
-import io.flotilla.broker.share.state.DeliveryState;
-import io.flotilla.broker.share.state.ShareState;
-import io.flotilla.broker.share.state.StateRange;
+import io.flotilla.broker.sharestate.DeliveryState;
+import io.flotilla.broker.sharestate.ShareState;
+import io.flotilla.broker.sharestate.StateRange;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;

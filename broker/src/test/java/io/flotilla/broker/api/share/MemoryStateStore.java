@@ -1,9 +1,9 @@
 package io.flotilla.broker.api.share;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
-import io.flotilla.broker.share.state.ShareKey;
-import io.flotilla.broker.share.state.ShareState;
-import io.flotilla.broker.share.state.ShareStateStore;
+import io.flotilla.broker.sharestate.ShareKey;
+import io.flotilla.broker.sharestate.ShareState;
+import io.flotilla.broker.sharestate.ShareStateStore;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;

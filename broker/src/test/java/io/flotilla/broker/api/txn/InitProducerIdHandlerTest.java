@@ -3,7 +3,7 @@ package io.flotilla.broker.api.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.admin.AdminFixture;
-import io.flotilla.broker.controller.client.ProducerIds;
+import io.flotilla.broker.metadata.client.ProducerIds;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.InitProducerIdRequest;
 import io.flotilla.wire.message.InitProducerIdResponse;

@@ -3,8 +3,8 @@ package io.flotilla.broker.metadata.leaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.controller.Controllers;
-import io.flotilla.broker.controller.client.TopicCreator;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.message.CreateTopicsRequest;

@@ -1,6 +1,6 @@
 package io.flotilla.cli.mirror.check;
 
-import io.flotilla.broker.mirror.rules.MirroredAcls;
+import io.flotilla.broker.metadata.mirror.MirroredAcls;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;

@@ -4,7 +4,7 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.Property;
-import io.flotilla.broker.mirror.rules.MirroredSettings;
+import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
 import java.util.HashMap;

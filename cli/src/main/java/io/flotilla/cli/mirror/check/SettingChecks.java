@@ -3,7 +3,7 @@ package io.flotilla.cli.mirror.check;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.read.KafkaSettings;
 import io.flotilla.broker.config.read.Property;
-import io.flotilla.broker.mirror.rules.MirroredSettings;
+import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import io.flotilla.broker.mirror.rules.ShortTombstones;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.Amounts;

@@ -1,0 +1,72 @@
+package io.flotilla.broker.clusterbackup;
+
+import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.group.GroupMachine;
+import io.flotilla.broker.group.ListedGroup;
+import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.sharestate.ShareCoordinators;
+import io.flotilla.broker.sharestate.ShareStateMachine;
+import io.flotilla.wire.message.SavedOffsets.Offset;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Reads the progress of all types of groups from this broker's coordinators. Thread-safe. */
+public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
+    /** The internal topics whose coordinators save offsets. */
+    static List<TopicInfo> topics(MetadataImage image) {
+        Stream<String> names = image.features().formatVersion() >= 5
+                ? Stream.of(GroupCoordinators.TOPIC, ShareCoordinators.TOPIC)
+                : Stream.of(GroupCoordinators.TOPIC);
+        return names.map(image::topic).filter(Objects::nonNull).toList();
+    }
+
+    /** The offsets of one coordinator in these topics. Completes on any thread. */
+    CompletableFuture<List<Offset>> read(TopicInfo internal, PartitionId coordinator, Map<String, UUID> topics) {
+        return internal.name().equals(ShareCoordinators.TOPIC)
+                ? shares.read(coordinator, machine -> Outcome.read(starts(machine, new HashSet<>(topics.values()))))
+                : groups.read(coordinator, machine -> Outcome.read(committed(machine, topics)));
+    }
+
+    private static List<Offset> starts(ShareStateMachine machine, Set<UUID> topics) {
+        List<Offset> all = new ArrayList<>();
+        machine.startOffsets().forEach((key, start) -> {
+            PartitionId partition = key.partition();
+            if (topics.contains(partition.topicId())) {
+                all.add(new Offset(key.groupId(), partition.topicId(), partition.partition(), start, ""));
+            }
+        });
+        return all;
+    }
+
+    private static List<Offset> committed(GroupMachine machine, Map<String, UUID> topics) {
+        List<Offset> all = new ArrayList<>();
+        for (ListedGroup group : machine.list().response()) {
+            machine.fetchAll(group.groupId(), false).response().forEach((topic, offsets) -> {
+                UUID topicId = topics.get(topic);
+                if (topicId != null) {
+                    add(group.groupId(), topicId, offsets, all);
+                }
+            });
+        }
+        return all;
+    }
+
+    private static void add(String group, UUID topicId, Map<Integer, CommittedOffset> offsets, List<Offset> all) {
+        offsets.forEach((partition, committed) -> {
+            if (committed.offset() >= 0 && committed.isFor(topicId)) {
+                all.add(new Offset(group, topicId, partition, committed.offset(), committed.metadata()));
+            }
+        });
+    }
+}

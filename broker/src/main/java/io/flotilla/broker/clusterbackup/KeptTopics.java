@@ -1,0 +1,74 @@
+package io.flotilla.broker.clusterbackup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.config.properties.UploadProperties;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.tier.DeletedTopics;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.wire.message.SavedTopic;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Has the metadata leader run the waiting time of deleted topics. It writes the time into a topic's saved settings, where restores and
+ * later leaders find it, and releases the topic for {@link DeletedTopics} when the time is over. Runs on the metadata loop.
+ */
+final class KeptTopics {
+    private final BackupContext context;
+
+    /** What this term has found in the store or written there; 0 for a topic that was never saved. */
+    private final Map<UUID, Long> deletedMs = new HashMap<>();
+
+    private int term;
+
+    KeptTopics(BackupContext context) {
+        this.context = context;
+    }
+
+    /** Takes one topic at a time, and stops at the first failure. Calls must not overlap. */
+    CompletableFuture<Void> poll() {
+        MetadataImage image = context.image();
+        Revision revision = context.revision(image);
+        CompletableFuture<Void> done = completedFuture(null);
+        if (revision == null) {
+            return done;
+        }
+        deletedMs.keySet().removeIf(topic -> term != revision.term() || !image.isKept(topic));
+        term = revision.term();
+        long nowMs = context.nowMs();
+        long delayMs = context.layers().apply(image).value(UploadProperties.DELETE_DELAY_MS);
+        for (UUID topic : image.remoteDeletions().stream().filter(image::isKept).toList()) {
+            Long since = deletedMs.get(topic);
+            if (since == null) {
+                done = done.thenCompose(nothing -> context.call(
+                                store -> mark(new Backups(store), image.clusterId(), topic, revision, nowMs))
+                        .thenAccept(marked -> deletedMs.put(topic, marked)));
+            } else if (image.heirOf(topic) == null && (since == 0 || nowMs - since >= delayMs)) {
+                done = done.thenCompose(nothing ->
+                        context.controller().run(machine -> machine.backups().release(topic)));
+            }
+        }
+        return done;
+    }
+
+    private static long mark(Backups backups, String clusterId, UUID id, Revision revision, long nowMs)
+            throws IOException {
+        try {
+            SavedTopic topic = backups.topic(clusterId, id).orElse(null);
+            if (topic == null || topic.deletedMs() != 0) {
+                return topic == null ? 0 : topic.deletedMs();
+            }
+            backups.saveTopic(clusterId, id, revision, MetadataBackups.stamped(topic, topic.savedMs(), nowMs));
+            return nowMs;
+        } catch (CorruptObjectException e) {
+            // The operator may still put the object back, so the records get their full time.
+            return nowMs;
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.flotilla.broker.clusterbackup;
+
+import static io.flotilla.wire.message.Message.ZERO_UUID;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.wire.message.SavedTopic;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Has the metadata leader save the cluster's state and the settings of saved topics whenever they change. Runs on the metadata loop. */
+final class MetadataBackups {
+    private final BackupContext context;
+
+    /** What the store has, as far as this term knows, without the time; empty for a topic that is no longer saved. */
+    private final Map<UUID, Optional<SavedTopic>> topics = new HashMap<>();
+
+    /** Likewise; null if it is not known. */
+    private @Nullable ClusterState state;
+
+    private Revision complete = Revision.ONLY;
+    private int term;
+
+    /** When a poll first saw an unsaved change, in monotonic time; null if there is none. */
+    private volatile @Nullable Long changedMs;
+
+    MetadataBackups(BackupContext context) {
+        this.context = context;
+    }
+
+    /** Saves what has changed, one object at a time, and stops at the first failure. Calls must not overlap. */
+    CompletableFuture<Void> poll() {
+        MetadataImage image = context.image();
+        Revision revision = context.revision(image);
+        if (revision == null || revision.equals(complete)) {
+            changedMs = null;
+            return completedFuture(null);
+        }
+        changedMs = Objects.requireNonNullElse(changedMs, context.tier().elapsedMs());
+        if (image.features().formatVersion() >= 5 && image.backupId().equals(ZERO_UUID)) {
+            return context.controller().run(machine -> machine.backups().assignBackupId());
+        }
+        if (term != revision.term()) {
+            term = revision.term();
+            topics.clear();
+            state = null;
+        }
+        ConfigLayers layers = context.layers().apply(image);
+        // The state comes first, so it lists every topic that a restore finds.
+        return saveState(image, layers, revision)
+                .thenCompose(nothing -> saveTopics(image, layers, revision))
+                .thenRun(() -> {
+                    complete = revision;
+                    changedMs = null;
+                });
+    }
+
+    /** The age of the oldest change that a poll has seen and not saved, in milliseconds. Any thread. */
+    long behindMs() {
+        Long since = changedMs;
+        return since == null ? 0 : context.tier().elapsedMs() - since;
+    }
+
+    boolean isCaughtUp() {
+        return complete.equals(context.revision(context.image()));
+    }
+
+    private CompletableFuture<Void> saveState(MetadataImage image, ConfigLayers layers, Revision revision) {
+        ClusterState now = ClusterState.of(image, layers);
+        if (image.backupId().equals(ZERO_UUID) || now.equals(state)) {
+            return completedFuture(null);
+        }
+        long nowMs = context.nowMs();
+        // A call that fails may have taken effect.
+        state = null;
+        return context.call(store -> {
+                    new Backups(store).saveCluster(image.clusterId(), image.backupId(), revision, now.encode(nowMs));
+                    return now;
+                })
+                .thenAccept(stored -> state = stored);
+    }
+
+    private CompletableFuture<Void> saveTopics(MetadataImage image, ConfigLayers layers, Revision revision) {
+        topics.keySet().removeIf(id -> image.topic(id) == null);
+        CompletableFuture<Void> done = completedFuture(null);
+        for (TopicInfo topic : image.topics()) {
+            boolean saved = BackupMode.of(topic, image, layers).isSaved();
+            Optional<SavedTopic> now = saved ? Optional.of(describe(topic, image, layers)) : Optional.empty();
+            boolean concerned = saved
+                    || topics.containsKey(topic.id())
+                    || TopicProperties.REMOTE_DELETE_ON_DISABLE.value(topic.configs(), layers);
+            if (concerned && !now.equals(topics.get(topic.id()))) {
+                done = done.thenCompose(nothing -> saveTopic(image.clusterId(), topic.id(), revision, now));
+            }
+        }
+        return done;
+    }
+
+    private CompletableFuture<Void> saveTopic(
+            String clusterId, UUID id, Revision revision, Optional<SavedTopic> topic) {
+        long nowMs = context.nowMs();
+        // Equal to no topic: a call that fails may have taken effect.
+        topics.put(id, Optional.of(SavedTopic.builder().build()));
+        return context.call(store -> {
+                    Backups backups = new Backups(store);
+                    if (topic.isPresent()) {
+                        backups.saveTopic(clusterId, id, revision, stamped(topic.get(), nowMs, 0));
+                    } else {
+                        backups.forgetTopic(clusterId, id, revision);
+                    }
+                    return topic;
+                })
+                .thenAccept(stored -> topics.put(id, stored));
+    }
+
+    static SavedTopic stamped(SavedTopic topic, long savedMs, long deletedMs) {
+        return new SavedTopic(
+                topic.name(),
+                topic.partitions(),
+                topic.replicationFactor(),
+                topic.configs(),
+                topic.retentionMs(),
+                topic.retentionBytes(),
+                savedMs,
+                topic.backupId(),
+                deletedMs,
+                topic.cleanupPolicy());
+    }
+
+    private static SavedTopic describe(TopicInfo topic, MetadataImage image, ConfigLayers layers) {
+        List<SavedTopic.Config> configs = topic.configs().entrySet().stream()
+                .map(entry -> new SavedTopic.Config(entry.getKey(), entry.getValue()))
+                .toList();
+        return SavedTopic.builder()
+                .name(topic.name())
+                .partitions(topic.partitions())
+                .replicationFactor((short) topic.targets().get(0).size())
+                .configs(configs)
+                .retentionMs(TopicProperties.RETENTION_MS.value(topic.configs(), layers))
+                .retentionBytes(TopicProperties.RETENTION_BYTES.value(topic.configs(), layers))
+                .backupId(image.backupId())
+                .cleanupPolicy(String.join(",", TopicProperties.CLEANUP_POLICY.value(topic.configs(), layers)))
+                .build();
+    }
+}

@@ -1,0 +1,163 @@
+package io.flotilla.broker.clusterbackup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionCalls;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.wire.message.SavedOffsets;
+import io.flotilla.wire.message.SavedOffsets.Offset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Has each coordinator of this broker save its groups' offsets in saved topics, if they changed. Runs on the metadata loop. */
+final class OffsetBackups {
+    /** A coordinator at one moment. Its offsets in these topics stay the same while all of this does. */
+    private record Coordinator(TopicInfo internal, PartitionId id, Revision revision, Map<String, UUID> topics) {}
+
+    /** {@code offsets} is null while a save is under way or has failed: it may have taken effect. */
+    private record Saved(Coordinator coordinator, @Nullable List<Offset> offsets, long nextMs) {}
+
+    private final BackupContext context;
+    private final Replicas replicas;
+    private final GroupOffsets groups;
+
+    /** Only of the coordinators' current terms. */
+    private final Map<PartitionId, Saved> saved = new HashMap<>();
+
+    /** When a poll first saw a coordinator's unsaved change, in monotonic time. */
+    private final Map<PartitionId, Long> changedMs = new ConcurrentHashMap<>();
+
+    /** The topics whose records are saved, as of {@link #imageOffset}. */
+    private Map<String, UUID> topics = Map.of();
+
+    private long imageOffset = -1;
+
+    OffsetBackups(BackupContext context, Replicas replicas, GroupOffsets groups) {
+        this.context = context;
+        this.replicas = replicas;
+        this.groups = groups;
+    }
+
+    /** Saves what has changed and is due. Completes once every coordinator has tried, and fails if one did. Calls must not overlap. */
+    CompletableFuture<Void> poll() {
+        long now = context.tier().elapsedMs();
+        List<Coordinator> changed = changed();
+        changedMs.keySet().retainAll(changed.stream().map(Coordinator::id).toList());
+        List<CompletableFuture<?>> saves = new ArrayList<>();
+        for (Coordinator coordinator : changed) {
+            changedMs.putIfAbsent(coordinator.id(), now);
+            Saved last = saved.get(coordinator.id());
+            if (last == null || now >= last.nextMs()) {
+                saves.add(read(coordinator).thenComposeAsync(offsets -> save(coordinator, offsets), context.loop()));
+            }
+        }
+        return CompletableFuture.allOf(saves.toArray(CompletableFuture[]::new));
+    }
+
+    /** The age of the oldest change that a poll has seen and not saved, in milliseconds. Any thread. */
+    long behindMs() {
+        long now = context.tier().elapsedMs();
+        return now - changedMs.values().stream().reduce(now, Math::min);
+    }
+
+    /** Whether the store has the offsets of this moment. It compares them, because idle consumers commit the same ones again. */
+    CompletableFuture<Boolean> isCaughtUp() {
+        return PartitionCalls.gather(changed(), coordinator -> read(coordinator)
+                        .handleAsync(
+                                (offsets, failure) -> failure == null && isSaved(coordinator, offsets), context.loop()))
+                .thenApply(each -> !each.contains(false));
+    }
+
+    private List<Coordinator> changed() {
+        MetadataImage image = context.image();
+        if (image.offset() != imageOffset) {
+            ConfigLayers layers = context.layers().apply(image);
+            Map<String, UUID> now = image.topics().stream()
+                    .filter(topic -> BackupMode.of(topic, image, layers).isSaved())
+                    .collect(Collectors.toMap(TopicInfo::name, TopicInfo::id));
+            // The same object makes the comparisons below cheap.
+            topics = now.equals(topics) ? topics : now;
+            imageOffset = image.offset();
+        }
+        List<Coordinator> changed = new ArrayList<>();
+        for (TopicInfo internal : GroupOffsets.topics(image)) {
+            for (int partition = 0; partition < internal.partitions(); partition++) {
+                PartitionId id = new PartitionId(internal.id(), partition);
+                Replica replica = replicas.get(id);
+                if (replica == null || !replica.isLeading()) {
+                    saved.remove(id);
+                    continue;
+                }
+                Coordinator now =
+                        new Coordinator(internal, id, new Revision(replica.term(), replica.highWatermark()), topics);
+                Saved last = saved.computeIfPresent(
+                        id,
+                        (same, earlier) -> earlier.coordinator().revision().term()
+                                        == now.revision().term()
+                                ? earlier
+                                : null);
+                if (last == null
+                        ? !topics.isEmpty()
+                        : last.offsets() == null || !last.coordinator().equals(now)) {
+                    changed.add(now);
+                }
+            }
+        }
+        return changed;
+    }
+
+    private CompletableFuture<List<Offset>> read(Coordinator coordinator) {
+        return groups.read(coordinator.internal(), coordinator.id(), coordinator.topics());
+    }
+
+    private boolean isSaved(Coordinator coordinator, List<Offset> offsets) {
+        Saved last = saved.get(coordinator.id());
+        return last != null && offsets.equals(last.offsets());
+    }
+
+    private CompletableFuture<Void> save(Coordinator coordinator, List<Offset> offsets) {
+        long nextMs = context.tier().elapsedMs() + context.tier().settings().backupIntervalMs();
+        CompletableFuture<?> stored =
+                isSaved(coordinator, offsets) ? completedFuture(offsets) : store(coordinator, offsets);
+        saved.put(coordinator.id(), new Saved(coordinator, null, nextMs));
+        return stored.thenRun(() -> {
+            saved.put(coordinator.id(), new Saved(coordinator, offsets, nextMs));
+            changedMs.remove(coordinator.id());
+        });
+    }
+
+    /** Coordinators forget a deleted topic at once, so its offsets are carried over from the last save while the topic is kept. */
+    private CompletableFuture<?> store(Coordinator coordinator, List<Offset> offsets) {
+        // Taken after the read, so that it has every deletion that the coordinator knew.
+        MetadataImage image = context.image();
+        String prefix = OffsetFolders.prefix(
+                image.clusterId(), coordinator.internal(), coordinator.id().partition());
+        long nowMs = context.nowMs();
+        return context.call(store -> {
+            List<Offset> all = new ArrayList<>(offsets);
+            if (image.remoteDeletions().stream().anyMatch(image::isKept)) {
+                all.removeIf(offset -> image.isKept(offset.topicId()));
+                OffsetFolders.read(store, prefix).stream()
+                        .filter(offset -> image.isKept(offset.topicId()))
+                        .forEach(all::add);
+            }
+            OffsetFolders.save(store, prefix, coordinator.revision(), new SavedOffsets(all, nowMs));
+            return all;
+        });
+    }
+}

@@ -1,0 +1,125 @@
+package io.flotilla.broker.clusterbackup;
+
+import static io.flotilla.wire.message.Message.ZERO_UUID;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.config.properties.UploadProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.tier.TierSettings;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Saves all that a restore needs besides records, and tells how far behind that is. Thread-safe. */
+public final class StateBackups {
+    // Operators set levels by this name, which the code had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.RestoreComponent");
+
+    private final BackupContext context;
+    private final MetadataBackups metadata;
+    private final OffsetBackups offsets;
+    private final List<PeriodicTask> tasks;
+
+    /**
+     * The ages of the oldest unsaved changes, in milliseconds; 0 if the store has everything.
+     *
+     * @param clusterBehindMs -1 unless this broker leads the metadata
+     * @param offsetsBehindMs of this broker's coordinators
+     */
+    public record Status(long clusterBehindMs, long offsetsBehindMs, boolean savesUsers) {}
+
+    public StateBackups(BackupContext context, Replicas replicas, GroupOffsets groups) {
+        this.context = context;
+        this.metadata = new MetadataBackups(context);
+        this.offsets = new OffsetBackups(context, replicas, groups);
+        TierSettings settings = context.tier().settings();
+        this.tasks = List.of(
+                task(settings.pollMs(), "save the cluster's state to", metadata::poll),
+                task(
+                        Math.min(settings.pollMs(), settings.backupIntervalMs()),
+                        "save the offsets of groups to",
+                        offsets::poll),
+                task(settings.pollMs(), "mark a deleted topic in", new KeptTopics(context)::poll),
+                task(
+                        settings.sweepIntervalMs(),
+                        "delete an undeleted topic's old objects from",
+                        new InheritedObjects(context)::sweep));
+    }
+
+    /** Call once the metadata is loaded. */
+    public void start() {
+        tasks.forEach(task -> task.start(0));
+    }
+
+    public void stop() {
+        tasks.forEach(PeriodicTask::stop);
+    }
+
+    /** The age of this broker's oldest unsaved change as of the last poll, in milliseconds. */
+    public long behindMs() {
+        return Math.max(metadata.behindMs(), offsets.behindMs());
+    }
+
+    /** Unlike {@link #behindMs}, this covers every change that the broker knew before the call. */
+    public CompletableFuture<Status> status() {
+        return completedFuture(offsets)
+                .thenComposeAsync(OffsetBackups::isCaughtUp, context.loop())
+                .thenApplyAsync(this::status, context.loop());
+    }
+
+    private Status status(boolean hasAllOffsets) {
+        long clusterMs = metadata.isCaughtUp() ? 0 : Math.max(1, metadata.behindMs());
+        return new Status(
+                context.leaderTerm().get().isPresent() ? clusterMs : -1,
+                hasAllOffsets ? 0 : Math.max(1, offsets.behindMs()),
+                context.layers().apply(context.image()).value(UploadProperties.BACKUP_USERS));
+    }
+
+    /** Reads a running cluster's saved state and offsets, and names the objects that are corrupt or missing. Blocks. */
+    public static List<String> verify(ObjectStore store, MetadataImage image, ConfigLayers layers) throws IOException {
+        List<String> problems = new ArrayList<>(OffsetFolders.problems(
+                new OffsetFolders().readAll(store, image.clusterId()),
+                ClusterState.of(image, layers).offsetFolders()));
+        if (!image.backupId().equals(ZERO_UUID)) {
+            try {
+                ClusterState.decode(new Backups(store).cluster(image.clusterId(), image.backupId()), problems::add);
+            } catch (CorruptObjectException e) {
+                problems.add(String.valueOf(e.getMessage()));
+            }
+        }
+        return problems;
+    }
+
+    private PeriodicTask task(long delayMs, String what, Supplier<CompletableFuture<Void>> poll) {
+        return PeriodicTask.everyAsync(
+                context.loop(), delayMs, () -> poll.get().exceptionally(failure -> report(what, failure)));
+    }
+
+    private @Nullable Void report(String what, Throwable failure) {
+        Throwable cause = failure.getCause();
+        // A coordinator or metadata leader that is loading or has just moved saves next time.
+        if (!(cause instanceof CoordinatorException || cause instanceof ApiException)) {
+            context.tier()
+                    .logThrottle()
+                    .log(
+                            LOG.atWarn(),
+                            "Failed to " + what + " the object store, and will retry: {}",
+                            String.valueOf(cause));
+        }
+        return null;
+    }
+}

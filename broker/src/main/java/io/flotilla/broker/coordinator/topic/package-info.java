@@ -1,8 +1,0 @@
-/**
- * Coordinators whose keys are spread over the partitions of an internal topic: finds the partition and broker of a key, runs one state
- * machine per partition, and translates the runtime's failures into Kafka's errors.
- */
-@NullMarked
-package io.flotilla.broker.coordinator.topic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package io.flotilla.broker.features.cluster;
+
+import io.flotilla.broker.api.admin.ElectLeadersHandler;
+import io.flotilla.broker.api.balance.DescribeBalanceHandler;
+import io.flotilla.broker.api.balance.RebalanceHandler;
+import io.flotilla.broker.api.balance.SetBrokerStateHandler;
+import io.flotilla.broker.api.internal.TransferLeaderHandler;
+import io.flotilla.broker.balance.BalanceQueries;
+import io.flotilla.broker.balance.BalanceSettings;
+import io.flotilla.broker.balance.Balancer;
+import io.flotilla.broker.balance.Candidates;
+import io.flotilla.broker.balance.Observer;
+import io.flotilla.broker.balance.TransferQueue;
+import io.flotilla.broker.balance.UsageSurvey;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.wire.frame.ApiKey;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Moves replicas and leaders: for balance, maintenance and decommissions, and on request. */
+@NullMarked
+public final class BalanceComponent implements Component {
+    private final BrokerParts parts;
+    private final TransferLeaderHandler transfer;
+    private final MetadataLeader controller;
+    private final Balancer balancer;
+    private final BalanceQueries queries;
+
+    public BalanceComponent(
+            BrokerParts parts, MetadataLeader controller, Candidates candidates, BooleanSupplier stopping) {
+        this.controller = controller;
+        this.parts = parts;
+        BrokerConfig config = parts.config();
+        int nodeId = config.nodeId();
+        this.transfer = new TransferLeaderHandler(nodeId, parts.replicas(), parts.peers(), stopping);
+        EventLoop loop = parts.metadataLoop();
+        Observer observer = observer(parts);
+        TransferQueue transfers = new TransferQueue(
+                loop,
+                candidates.restrict(transfer),
+                config.get(BalanceProperties.LEADER_CONCURRENT_TRANSFERS),
+                parts.metrics()
+                        .counter("flotilla_balancer_leader_transfers", "Leaderships that the balancer transferred"));
+        this.balancer = new Balancer(loop, observer, controller, parts::metadataReplica, transfers, parts.metrics());
+        this.queries = new BalanceQueries(loop, observer, controller, parts.assignments()::refreshed);
+    }
+
+    private static Observer observer(BrokerParts parts) {
+        Clock clock = parts.environment().clock();
+        Executor blocking = parts.environment().scheduler().blocking();
+        UsageSurvey survey = new UsageSurvey(
+                parts.metadataLoop(), clock, blocking, parts.view(), (broker, request) -> parts.controller()
+                        .askBroker(broker, ApiKey.DESCRIBE_LOG_DIRS, request));
+        return new Observer(
+                parts.view(),
+                parts.fitness(),
+                image -> BalanceSettings.of(parts.layers(image), image),
+                survey,
+                clock,
+                blocking);
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(
+                new ElectLeadersHandler(parts.view(), transfer),
+                transfer,
+                new SetBrokerStateHandler(controller),
+                new DescribeBalanceHandler(queries),
+                new RebalanceHandler(queries));
+    }
+
+    @Override
+    public void start() {
+        balancer.start();
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        balancer.stop();
+        return CompletableFuture.completedFuture(null);
+    }
+}

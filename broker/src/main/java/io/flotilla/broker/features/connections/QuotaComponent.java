@@ -1,0 +1,33 @@
+package io.flotilla.broker.features.connections;
+
+import io.flotilla.broker.api.quota.DescribeClientQuotasHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.QuotaProperties;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.quota.Quotas;
+import io.flotilla.broker.request.Handler;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Client quotas: keeps this broker's {@link Quotas} current and describes them. The controller alters them. */
+@NullMarked
+public final class QuotaComponent implements Component {
+    private final BrokerParts parts;
+
+    public QuotaComponent(BrokerParts parts) {
+        this.parts = parts;
+        parts.quotas().setMaxConnectionRate(parts.config().get(QuotaProperties.MAX_CONNECTION_RATE));
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(parts.upToDate(new DescribeClientQuotasHandler(parts.metadata())));
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        parts.quotas().update(image.quotas());
+        parts.quotas().setMaxConnectionRate(parts.layers(image).value(QuotaProperties.MAX_CONNECTION_RATE));
+    }
+}

@@ -1,0 +1,2 @@
+/** Components that accept connections, authenticate clients and apply their quotas. */
+package io.flotilla.broker.features.connections;

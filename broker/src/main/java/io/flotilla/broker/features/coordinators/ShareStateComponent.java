@@ -1,0 +1,93 @@
+package io.flotilla.broker.features.coordinators;
+
+import io.flotilla.broker.api.sharegroup.ShareStateHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.ShareCoordinatorProperties;
+import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.internaltopic.CoordinatorClient;
+import io.flotilla.broker.internaltopic.Coordinators;
+import io.flotilla.broker.metadata.InternalTopic;
+import io.flotilla.broker.metadata.client.InternalTopics;
+import io.flotilla.broker.metrics.Counter;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.sharestate.CoordinatedStateStore;
+import io.flotilla.broker.sharestate.ShareCoordinators;
+import io.flotilla.broker.sharestate.ShareOffsets;
+import io.flotilla.broker.sharestate.ShareStateStore;
+import io.flotilla.log.model.LogId;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The durable state of share groups: the coordinators on {@code __share_group_state}, and this broker's clients of them. */
+@NullMarked
+public final class ShareStateComponent implements Component {
+    private final BrokerParts parts;
+    private final InternalTopics internalTopics;
+    private final ShareCoordinators coordinators;
+    private final ShareStateStore store;
+    private final ShareOffsets offsets;
+
+    public ShareStateComponent(BrokerParts parts, GroupComponent groups) {
+        Clock clock = parts.environment().clock();
+        this.parts = parts;
+        this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
+        this.coordinators = new ShareCoordinators(
+                groups.heap(), clock, parts.metadata(), parts.leaders(), parts.fitness(), this::createTopic);
+        CoordinatorClient client = clientOf(coordinators, parts);
+        Counter writes = parts.metrics()
+                .counter("flotilla_share_state_writes", "Committed writes of the state of share partitions led here");
+        this.store = new CoordinatedStateStore(client, clientOf(groups.coordinators(), parts), clock, writes);
+        this.offsets = new ShareOffsets(client, parts.metadata(), parts.assignments()::refreshed);
+    }
+
+    private static CoordinatorClient clientOf(Coordinators<?> coordinators, BrokerParts parts) {
+        return new CoordinatorClient(
+                coordinators,
+                parts.controller()::askBroker,
+                parts.metadataLoop(),
+                parts.environment().clock(),
+                parts.config().get(ShareCoordinatorProperties.WRITE_TIMEOUT_MS));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Never fails, and callers retry until the topic exists.
+    private void createTopic() {
+        internalTopics.ensure(ShareCoordinators.TOPIC);
+    }
+
+    public ShareStateStore store() {
+        return parts.rules().serving().shareStore(store);
+    }
+
+    public ShareCoordinators coordinators() {
+        return coordinators;
+    }
+
+    public ShareOffsets offsets() {
+        return offsets;
+    }
+
+    @Override
+    public List<InternalTopic> internalTopics() {
+        return List.of(ShareCoordinators.topic(parts.config()));
+    }
+
+    @Override
+    public List<ReplicaListener> replicaListeners(LogId log) {
+        return log.topic().equals(ShareCoordinators.TOPIC)
+                ? List.of(coordinators.replicaOpened(new PartitionId(log.topicId(), log.partition())))
+                : List.of();
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return ShareStateHandler.all(coordinators);
+    }
+
+    @Override
+    public void start() {
+        coordinators.start();
+    }
+}

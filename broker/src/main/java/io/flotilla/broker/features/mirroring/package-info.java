@@ -1,0 +1,2 @@
+/** Components that mirror another cluster. */
+package io.flotilla.broker.features.mirroring;

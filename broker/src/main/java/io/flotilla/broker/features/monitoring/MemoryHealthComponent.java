@@ -1,0 +1,58 @@
+package io.flotilla.broker.features.monitoring;
+
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.features.coordinators.GroupComponent;
+import io.flotilla.broker.features.coordinators.TransactionComponent;
+import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.monitor.DescribeMemoryHandler;
+import io.flotilla.broker.monitor.MemoryHealth;
+import io.flotilla.broker.request.Handler;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** Reports full memory pools in the health check, the metrics and the log. */
+@NullMarked
+public final class MemoryHealthComponent implements Component {
+    private static final long CHECK_INTERVAL_MS = 5_000;
+    private static final String GROUPS_REMEDY =
+            "Find and delete unused groups with `flotilla group delete --idle 1d`, or add heap."
+                    + " `flotilla cluster config set` changes offsets.retention.minutes and group.coordinator.max.heap.bytes.";
+    private static final String IDS_REMEDY = "Reuse ids, or add heap. `flotilla cluster config set` changes"
+            + " transactional.id.expiration.ms and transaction.coordinator.max.heap.bytes.";
+
+    private final MemoryHealth health;
+    private final PeriodicTask check;
+
+    public MemoryHealthComponent(BrokerParts parts, GroupComponent groups, TransactionComponent transactions) {
+        List<MemoryHealth.State> states = List.of(
+                new MemoryHealth.State("groups", TopicNames.CONSUMER_OFFSETS, groups.heap(), GROUPS_REMEDY),
+                new MemoryHealth.State(
+                        "transactional ids", TopicNames.TRANSACTION_STATE, transactions.heap(), IDS_REMEDY));
+        this.health = new MemoryHealth(parts.config().nodeId(), parts.view(), parts.memory(), states);
+        this.check = PeriodicTask.every(parts.metadataLoop(), CHECK_INTERVAL_MS, health::logChanges);
+        parts.metrics()
+                .gauge(
+                        "flotilla_coordinator_takeover_shortfall_bytes",
+                        "Heap that this broker lacks to take over the groups and transactional ids of another")
+                .follow(health::takeoverShortfallBytes);
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(new DescribeMemoryHandler(health));
+    }
+
+    @Override
+    public void start() {
+        check.start();
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        check.stop();
+        return CompletableFuture.completedFuture(null);
+    }
+}

@@ -1,0 +1,84 @@
+package io.flotilla.broker.features.monitoring;
+
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.MetricsProperties;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.features.coordinators.GroupComponent;
+import io.flotilla.broker.lag.CommitReader;
+import io.flotilla.broker.lag.DescribeQueueHandler;
+import io.flotilla.broker.lag.GroupCounts;
+import io.flotilla.broker.lag.GroupLag;
+import io.flotilla.broker.lag.LagProbe;
+import io.flotilla.broker.lag.MeasureLagHandler;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metrics.SeriesSource;
+import io.flotilla.broker.monitor.DescribeTrafficHandler;
+import io.flotilla.broker.monitor.PartitionHealth;
+import io.flotilla.broker.monitor.TopicSeries;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.share.SharePartitions;
+import io.flotilla.broker.sharestate.ShareOffsets;
+import io.flotilla.broker.table.DescribeTablesHandler;
+import io.flotilla.broker.table.TableSeries;
+import io.flotilla.broker.table.Tables;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The metrics of partitions, topics and groups. It works only when somebody scrapes. */
+@NullMarked
+public final class MetricsComponent implements Component {
+    private final BrokerParts parts;
+    private final SharePartitions shares;
+    private final Tables tables;
+    private final DescribeQueueHandler describeQueue;
+
+    public MetricsComponent(
+            BrokerParts parts,
+            GroupComponent groups,
+            ShareOffsets shareOffsets,
+            SharePartitions shares,
+            SeriesSource mirrors,
+            Tables tables) {
+        this.tables = tables;
+        this.parts = parts;
+        this.shares = shares;
+        new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
+        EventLoop loop = parts.metadataLoop();
+        LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
+        CommitReader commits = new CommitReader(groups.coordinators(), shareOffsets, parts.metadata());
+        this.describeQueue =
+                new DescribeQueueHandler(commits, probe, parts.environment().clock());
+
+        boolean perPartition = parts.config().get(MetricsProperties.PER_PARTITION);
+        GroupLag lag = new GroupLag(commits, probe, loop, parts.environment().clock(), parts.metrics(), perPartition);
+        TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
+        parts.metrics()
+                .series(
+                        List.of(
+                                new GroupCounts(groups.coordinators()),
+                                mirrors,
+                                new TableSeries(tables),
+                                lag,
+                                topics,
+                                shares.series()),
+                        parts.config().get(MetricsProperties.MAX_SERIES));
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(
+                new MeasureLagHandler(parts.replicas(), shares),
+                describeQueue,
+                new DescribeTablesHandler(tables),
+                new DescribeTrafficHandler(
+                        parts.metrics(),
+                        parts.shards().metrics(),
+                        parts.environment().clock()));
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        parts.shards().metrics().forgetDeleted(image);
+    }
+}

@@ -1,0 +1,66 @@
+package io.flotilla.broker.features.objectstore;
+
+import io.flotilla.broker.api.tier.DescribeBackupHandler;
+import io.flotilla.broker.api.tier.VerifyBackupHandler;
+import io.flotilla.broker.clusterbackup.StateBackups;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.tier.TierServices;
+import io.flotilla.broker.tier.TieredPartitions;
+import io.flotilla.broker.tier.backup.BackupMode;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Tells operators how far the backup is behind, and checks it for them. */
+@NullMarked
+public final class BackupStatusComponent implements Component {
+    private final BrokerParts parts;
+    private final TierComponent tier;
+    private final @Nullable StateBackups state;
+
+    /** @param state null on a broker without a store */
+    public BackupStatusComponent(BrokerParts parts, TierComponent tier, @Nullable StateBackups state) {
+        this.parts = parts;
+        this.tier = tier;
+        this.state = state;
+        parts.metrics()
+                .gauge("flotilla_backup_lag_seconds", "Age of the oldest change that this broker has yet to save")
+                .follow(this::lagSeconds);
+        parts.metrics()
+                .gauge("flotilla_backup_excluded_topics", "Topics whose records are not saved, on the metadata leader")
+                .follow(this::excludedTopics);
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        TierServices services = tier.services();
+        RemoteCalls store = new RemoteCalls(parts.metadataLoop(), services == null ? null : services.store());
+        return List.of(
+                new DescribeBackupHandler(store, parts.metadata(), parts::layers, tier::partitions, state),
+                new VerifyBackupHandler(store, parts.metadata(), parts::layers, parts.environment()));
+    }
+
+    private long lagSeconds() {
+        TieredPartitions partitions = tier.partitions();
+        return state == null || partitions == null ? 0 : Math.max(state.behindMs(), partitions.backupLagMs()) / 1_000;
+    }
+
+    private long excludedTopics() {
+        if (!parts.leadsMetadata()) {
+            return 0;
+        }
+        MetadataImage image = parts.metadata().image();
+        ConfigLayers layers = parts.layers(image);
+        return image.topics().stream()
+                .filter(topic -> !TopicNames.isInternal(topic.name()))
+                .filter(topic ->
+                        state == null || !BackupMode.of(topic, image, layers).isSaved())
+                .count();
+    }
+}

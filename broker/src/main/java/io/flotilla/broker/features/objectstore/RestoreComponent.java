@@ -1,0 +1,106 @@
+package io.flotilla.broker.features.objectstore;
+
+import io.flotilla.broker.api.tier.DescribeRemoteHandler;
+import io.flotilla.broker.api.tier.ListSavedTopicsHandler;
+import io.flotilla.broker.api.tier.RestoreClusterHandler;
+import io.flotilla.broker.api.tier.RestoreSchemasHandler;
+import io.flotilla.broker.api.tier.RestoreTopicHandler;
+import io.flotilla.broker.api.tier.VerifyRemoteHandler;
+import io.flotilla.broker.clusterbackup.BackupContext;
+import io.flotilla.broker.clusterbackup.GroupOffsets;
+import io.flotilla.broker.clusterbackup.StateBackups;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.AuthorizerConfig;
+import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.sharestate.ShareCoordinators;
+import io.flotilla.broker.tier.TierServices;
+import io.flotilla.broker.tier.backup.OffsetFolders;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Saves the cluster's state to the object store, and answers the commands that restore and verify. Idle without a store. */
+@NullMarked
+public final class RestoreComponent implements Component {
+    /** How long saved offsets stay in memory at most, for the next topic of a restore. */
+    private static final long KEEP_OFFSETS_MS = 30_000;
+
+    private final BrokerParts parts;
+    private final MetadataLeader controller;
+    private final RemoteCalls store;
+    private final @Nullable StateBackups state;
+    private final OffsetFolders offsets = new OffsetFolders();
+    private final PeriodicTask forgetting;
+
+    public RestoreComponent(
+            BrokerParts parts,
+            MetadataLeader controller,
+            GroupCoordinators groups,
+            ShareCoordinators shares,
+            @Nullable TierServices services) {
+        EventLoop loop = parts.metadataLoop();
+        this.parts = parts;
+        this.controller = controller;
+        this.store = new RemoteCalls(loop, services == null ? null : services.store());
+        this.forgetting = PeriodicTask.every(loop, KEEP_OFFSETS_MS, offsets::forget);
+        this.state = services == null
+                ? null
+                : new StateBackups(
+                        new BackupContext(
+                                loop, services, parts.metadata(), parts::layers, this::leaderTerm, controller),
+                        parts.replicas(),
+                        new GroupOffsets(groups, shares));
+    }
+
+    private OptionalInt leaderTerm() {
+        return parts.leadsMetadata() ? OptionalInt.of(parts.metadataReplica().term()) : OptionalInt.empty();
+    }
+
+    /** Null on a broker without a store. */
+    public @Nullable StateBackups state() {
+        return state;
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(
+                new ListSavedTopicsHandler(store, parts.metadata()),
+                new RestoreTopicHandler(
+                        store,
+                        offsets,
+                        controller,
+                        parts.metadata(),
+                        parts::layers,
+                        parts.environment().random()),
+                new RestoreClusterHandler(
+                        store, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
+                new RestoreSchemasHandler(store, parts.metadata(), parts::newSchemaMerge),
+                new VerifyRemoteHandler(store, parts.metadata(), parts.replicas()),
+                new DescribeRemoteHandler(store, parts.replicas()));
+    }
+
+    @Override
+    public void metadataLoaded() {
+        if (state != null) {
+            state.start();
+            forgetting.start();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        if (state != null) {
+            state.stop();
+            forgetting.stop();
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+}

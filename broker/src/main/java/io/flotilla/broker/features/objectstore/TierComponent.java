@@ -1,0 +1,122 @@
+package io.flotilla.broker.features.objectstore;
+
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.UploadProperties;
+import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.replica.upkeep.Duty;
+import io.flotilla.broker.tier.DeletedTopics;
+import io.flotilla.broker.tier.StoreCalls;
+import io.flotilla.broker.tier.TierMetrics;
+import io.flotilla.broker.tier.TierServices;
+import io.flotilla.broker.tier.TierSettings;
+import io.flotilla.broker.tier.TieredPartitions;
+import io.flotilla.log.remote.ObjectStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tiered storage: uploads records to the object store and deletes them there. Does nothing on a broker without a store. */
+@NullMarked
+public final class TierComponent implements Component {
+    // Operators set levels by this name, which the class had before it moved.
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.TierComponent");
+
+    private final BrokerParts parts;
+    private final MetadataLeader controller;
+    private final @Nullable TierServices services;
+    private final List<Runnable> stops = new ArrayList<>();
+    private volatile @Nullable TieredPartitions started;
+
+    public TierComponent(BrokerParts parts, MetadataLeader controller) {
+        this.parts = parts;
+        this.controller = controller;
+        TierMetrics metrics = new TierMetrics(parts.metrics());
+        ObjectStore store = parts.environment().objectStore();
+        this.services = store == null ? null : services(parts, store, metrics);
+    }
+
+    /** Null on a broker without a store. */
+    public @Nullable TierServices services() {
+        return services;
+    }
+
+    /** Null on a broker without a store, and until the metadata is loaded. Any thread. */
+    public @Nullable TieredPartitions partitions() {
+        return started;
+    }
+
+    /** Starts here, because the keys of objects need the cluster id. */
+    @Override
+    public void metadataLoaded() {
+        MetadataImage image = parts.metadata().image();
+        if (services == null) {
+            warnOfTieredTopic(image);
+            return;
+        }
+        TieredPartitions partitions = new TieredPartitions(
+                parts.metadataLoop(),
+                image.clusterId(),
+                () -> parts.replicas().with(Duty.TIERING),
+                () -> parts.metadata().image().features().formatVersion(),
+                services);
+        DeletedTopics deletedTopics = new DeletedTopics(
+                parts.metadataLoop(),
+                image.clusterId(),
+                () -> parts.leadsMetadata() ? released(parts.metadata().image()) : List.of(),
+                topic -> controller.run(machine -> machine.backups().finishDeletion(topic)),
+                services);
+        partitions.start();
+        started = partitions;
+        deletedTopics.start();
+        stops.add(partitions::stop);
+        stops.add(deletedTopics::stop);
+    }
+
+    private static List<UUID> released(MetadataImage image) {
+        return image.remoteDeletions().stream()
+                .filter(topic -> !image.isKept(topic))
+                .toList();
+    }
+
+    private static TierServices services(BrokerParts parts, ObjectStore store, TierMetrics metrics) {
+        Environment environment = parts.environment();
+        Executor threads =
+                environment.scheduler().pool("flotilla-upload", parts.config().get(UploadProperties.THREADS));
+        return new TierServices(
+                environment,
+                new StoreCalls(
+                        store, threads, metrics, parts.shards().storeHealth().orElseThrow()),
+                TierSettings.of(parts.config()),
+                metrics,
+                new LogThrottle(environment.clock()));
+    }
+
+    private void warnOfTieredTopic(MetadataImage image) {
+        image.topics().stream()
+                .filter(topic -> TopicProperties.REMOTE_STORAGE.value(topic.configs(), parts.layers(image)))
+                .map(TopicInfo::name)
+                .findFirst()
+                .ifPresent(topic -> LOG.warn(
+                        "Topic {} uses tiered storage, but remote.log.storage.system.enable is false on this broker."
+                                + " It uploads nothing and cannot serve records from the object store",
+                        topic));
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        stops.forEach(Runnable::run);
+        return CompletableFuture.completedFuture(null);
+    }
+}

@@ -1,0 +1,2 @@
+/** Components for tiered storage, backups and restores. */
+package io.flotilla.broker.features.objectstore;

@@ -1,0 +1,118 @@
+package io.flotilla.broker.features.partitions;
+
+import io.flotilla.broker.api.internal.DescribeReplicasHandler;
+import io.flotilla.broker.api.internal.ForceReplicaHandler;
+import io.flotilla.broker.api.internal.RangeChecksumHandler;
+import io.flotilla.broker.api.internal.ReadCommittedHandler;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.BalanceProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.StorageProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.features.connections.ListenerComponent;
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.monitor.DescribeBrokerStatusHandler;
+import io.flotilla.broker.monitor.DiskTrends;
+import io.flotilla.broker.request.Handler;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** The replicas of this broker: their Raft traffic, opening and closing them as metadata says, and inspecting them. */
+@NullMarked
+public final class ReplicaComponent implements Component {
+    private static final long CLOSE_POLL_MS = 20;
+    private static final long TREND_POLL_MS = 2_000;
+
+    private final BrokerParts parts;
+    private final ListenerComponent listeners;
+    private final Replicas replicas;
+    private final DiskTrends trends;
+    private final PeriodicTask trendSamples;
+    private MetadataImage previous = MetadataImage.EMPTY;
+
+    public ReplicaComponent(BrokerParts parts, ListenerComponent listeners) {
+        this.listeners = listeners;
+        this.parts = parts;
+        this.replicas = parts.replicas();
+        this.trends = new DiskTrends(
+                replicas, parts.environment().clock(), parts.config().get(StorageProperties.MIN_FREE_BYTES));
+        this.trendSamples = PeriodicTask.every(parts.metadataLoop(), TREND_POLL_MS, trends::tick);
+        BrokerGauges.follow(parts.metrics(), replicas, parts.metadata());
+        BrokerGauges.followTransactions(
+                parts.metrics(), replicas, parts.environment().clock());
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(
+                new ReadCommittedHandler(
+                        replicas, parts.environment().scheduler().blocking()),
+                new RangeChecksumHandler(
+                        replicas, parts.environment().scheduler().blocking()),
+                new DescribeBrokerStatusHandler(
+                        parts.config().nodeId(),
+                        listeners::status,
+                        parts.metadata(),
+                        () -> parts.layers(parts.metadata().image())
+                                .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR)
+                                .orElse(parts.config().get(BrokerProperties.DEFAULT_REPLICATION_FACTOR)),
+                        parts.shards(),
+                        trends,
+                        parts.peers(),
+                        parts.fitness(),
+                        () -> parts.layers(parts.metadata().image()).value(LogProperties.CLEANUP_PAUSED)),
+                new DescribeReplicasHandler(
+                        parts.config().nodeId(),
+                        parts.metadata(),
+                        replicas,
+                        parts.shards(),
+                        parts.environment().clock(),
+                        parts.peerLinks()::clusterIds),
+                new ForceReplicaHandler(
+                        replicas, parts.metadata()::image, parts.environment().clock(), parts.peerLinks()::callers));
+    }
+
+    @Override
+    public void start() {
+        parts.peerLinks().listen(parts.shards());
+        parts.shards().start();
+    }
+
+    @Override
+    public void metadataLoaded() {
+        trendSamples.start();
+    }
+
+    @Override
+    public void metadataChanged(MetadataImage image) {
+        parts.shards().limitCopying(copyRate(image));
+        parts.shards().expireProducersAfter(parts.layers(image).value(LogProperties.PRODUCER_ID_EXPIRATION_MS));
+        replicas.apply(image);
+        parts.leaders().forgetDeleted(previous, image);
+        previous = image;
+    }
+
+    /** Bytes per second that leaders here send to learners. */
+    private long copyRate(MetadataImage image) {
+        ConfigLayers layers = parts.layers(image);
+        long rate = layers.value(BalanceProperties.LEADER_THROTTLED_RATE);
+        return image.balance().copying()
+                ? Math.min(rate, layers.value(BalanceProperties.REBALANCE_THROTTLED_RATE))
+                : rate;
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        trendSamples.stop();
+        // A full disk must not keep the broker from stopping.
+        PeriodicTask abandonFullDisks =
+                PeriodicTask.every(parts.metadataLoop(), CLOSE_POLL_MS, parts.directories()::leaveWhatFindsNoRoom);
+        abandonFullDisks.start(0);
+        return replicas.close().whenComplete((closed, failure) -> abandonFullDisks.stop());
+    }
+}

@@ -1,0 +1,217 @@
+package io.flotilla.broker.restore;
+
+import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.replica.PartitionCalls;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.broker.tier.generation.RestorePoint;
+import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterRestoreRecord;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.RestoreTopicRequest;
+import io.flotilla.wire.message.RestoreTopicResponse;
+import io.flotilla.wire.message.RestoreTopicResponse.Offset;
+import io.flotilla.wire.message.RestoreTopicResponse.Partition;
+import io.flotilla.wire.message.SavedOffsets;
+import io.flotilla.wire.message.SavedTopic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * One restore of a topic, on the metadata leader. It first saves each partition's base under the new topic's prefix, and then creates
+ * the topic in one metadata batch. Replicas create their logs from the base, so the topic never exists without its history, and a
+ * restore that is interrupted has created nothing.
+ */
+public final class TopicRestore {
+    private final RemoteCalls store;
+    private final MetadataLeader controller;
+    private final MetadataImage image;
+    private final RestoreTopicRequest request;
+
+    public TopicRestore(
+            RemoteCalls store, MetadataLeader controller, MetadataImage image, RestoreTopicRequest request) {
+        this.store = store;
+        this.controller = controller;
+        this.image = image;
+        this.request = request;
+    }
+
+    /**
+     * Whether this cluster may restore a saved topic: another cluster's, even a predecessor's with the same id, or one that it deleted
+     * and keeps. Of a topic that was deleted, restored and deleted again, only the newer counts.
+     */
+    public static boolean isOffered(MetadataImage image, String clusterId, UUID topicId) {
+        if (image.isKept(topicId)) {
+            UUID heir = image.heirOf(topicId);
+            return heir == null || image.topic(heir) != null;
+        }
+        return !clusterId.equals(image.clusterId()) || (image.topic(topicId) == null && !image.isDeleted(topicId));
+    }
+
+    /**
+     * Runs the restore. Fails with {@link ApiException}.
+     *
+     * @param newId the id that the topic gets
+     */
+    public CompletableFuture<RestoreTopicResponse> run(UUID newId, ConfigLayers layers, OffsetFolders folders) {
+        TopicInfo existing = image.topic(request.name());
+        ClusterRestoreRecord earlier = existing == null ? null : image.restoreOf(existing.id());
+        return store.run(objects -> folders.readAll(objects, request.clusterId()))
+                .thenCompose(
+                        offsets -> earlier != null && earlier.sourceTopicId().equals(request.topicId())
+                                ? describe(earlier).thenApply(partitions -> respond(true, partitions, offsets))
+                                : store.run(this::readTopic)
+                                        .thenCompose(saved -> restore(newId, creation(saved, layers)))
+                                        .thenApply(partitions -> respond(false, partitions, offsets)));
+    }
+
+    private SavedTopic readTopic(ObjectStore objects) throws IOException {
+        return new Backups(objects)
+                .topic(request.clusterId(), request.topicId())
+                .filter(saved ->
+                        saved.name().equals(request.name()) && isOffered(image, request.clusterId(), request.topicId()))
+                .orElseThrow(() -> new ApiException(
+                        ErrorCode.INVALID_REQUEST,
+                        "The object store has no topic '%s' of cluster %s in %s"
+                                .formatted(
+                                        request.name(),
+                                        request.clusterId(),
+                                        Backups.topicFolder(request.clusterId(), request.topicId()))));
+    }
+
+    private CreateTopicsRequest.Topic creation(SavedTopic saved, ConfigLayers layers) {
+        Map<String, String> configs = new TreeMap<>();
+        saved.configs().forEach(config -> configs.put(config.name(), config.value()));
+        // A shorter default in this cluster would delete the history at once.
+        if (TopicProperties.RETENTION_MS.value(configs, layers) != saved.retentionMs()) {
+            configs.put(TopicProperties.RETENTION_MS.name(), String.valueOf(saved.retentionMs()));
+        }
+        if (TopicProperties.RETENTION_BYTES.value(configs, layers) != saved.retentionBytes()) {
+            configs.put(TopicProperties.RETENTION_BYTES.name(), String.valueOf(saved.retentionBytes()));
+        }
+        if (!saved.cleanupPolicy().isEmpty()
+                && !saved.cleanupPolicy()
+                        .equals(String.join(",", TopicProperties.CLEANUP_POLICY.value(configs, layers)))) {
+            configs.put(TopicProperties.CLEANUP_POLICY.name(), saved.cleanupPolicy());
+        }
+        if (!BackupMode.of(
+                        saved.name(),
+                        Tiering.of(configs, layers),
+                        image.features().formatVersion())
+                .isSaved()) {
+            configs.put(TopicProperties.BACKUP.name(), "true");
+        }
+        return CreateTopicsRequest.Topic.builder()
+                .name(saved.name())
+                .numPartitions(saved.partitions())
+                .replicationFactor(
+                        request.replicationFactor() < 0 ? saved.replicationFactor() : request.replicationFactor())
+                .configs(configs.entrySet().stream()
+                        .map(entry -> new CreateTopicsRequest.Config(entry.getKey(), entry.getValue()))
+                        .toList())
+                .build();
+    }
+
+    private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic) {
+        ClusterRestoreRecord restore = new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions());
+        return create(topic, restore, true)
+                .thenCompose(valid -> PartitionCalls.gather(
+                        numbers(restore), partition -> store.run(objects -> adopt(objects, newId, partition))))
+                .thenCompose(
+                        partitions -> create(topic, restore, request.dryRun()).thenApply(created -> partitions));
+    }
+
+    private CompletableFuture<Void> create(
+            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
+        return controller
+                .run(machine -> machine.restoreTopic(topic, restore, validateOnly))
+                .thenAccept(result -> {
+                    if (result.errorCode() != ErrorCode.NONE.code()) {
+                        throw new ApiException(ErrorCode.of(result.errorCode()), result.errorMessage());
+                    }
+                });
+    }
+
+    private Partition adopt(ObjectStore objects, UUID newId, int partition) throws IOException {
+        RestorePoints points = new RestorePoints(objects);
+        Origin source = new Origin(request.clusterId(), request.topicId(), partition);
+        RestorePoint base = request.beforeRecovery() ? points.findBeforeRecovery(source) : points.find(source);
+        if (base.isCopy() && image.features().formatVersion() < BackupMode.COPIES_FORMAT) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST,
+                    "Restoring an untiered topic needs format version " + BackupMode.COPIES_FORMAT
+                            + ", and the cluster is at " + image.features().formatVersion());
+        }
+        if (!request.dryRun()) {
+            points.saveBase(new Origin(image.clusterId(), newId, partition), base);
+        }
+        return summary(base);
+    }
+
+    /** The partitions as an earlier request restored them. */
+    private CompletableFuture<List<Partition>> describe(ClusterRestoreRecord earlier) {
+        return PartitionCalls.gather(
+                numbers(earlier),
+                partition -> store.run(objects -> summary(new RestorePoints(objects)
+                        .restored(new Origin(image.clusterId(), earlier.topicId(), partition)))));
+    }
+
+    private static List<Integer> numbers(ClusterRestoreRecord restore) {
+        return IntStream.range(0, restore.partitions()).boxed().toList();
+    }
+
+    private static Partition summary(RestorePoint base) {
+        return new Partition(
+                base.startOffset(),
+                base.endOffset(),
+                base.maxTimestamp(),
+                base.bytes(),
+                base.missingObjects(),
+                base.problems(),
+                base.warnings());
+    }
+
+    /** A group may have read records that were never uploaded. New records reuse their offsets, and it must not skip those. */
+    private RestoreTopicResponse respond(
+            boolean existed, List<Partition> partitions, List<OffsetFolders.Folder> folders) {
+        List<Offset> offsets = new ArrayList<>();
+        for (OffsetFolders.Folder folder : folders) {
+            for (SavedOffsets.Offset saved : folder.saved().offsets()) {
+                if (saved.topicId().equals(request.topicId())
+                        && saved.partition() < partitions.size()
+                        && (request.withShareGroups() || !folder.shared())) {
+                    long offset = Math.min(
+                            saved.offset(), partitions.get(saved.partition()).endOffset());
+                    offsets.add(
+                            new Offset(saved.group(), saved.partition(), offset, saved.metadata(), folder.shared()));
+                }
+            }
+        }
+        return RestoreTopicResponse.builder()
+                .existed(existed)
+                .partitions(partitions)
+                .offsets(offsets)
+                .offsetProblems(folders.stream()
+                        .map(OffsetFolders.Folder::problem)
+                        .filter(Objects::nonNull)
+                        .toList())
+                .build();
+    }
+}

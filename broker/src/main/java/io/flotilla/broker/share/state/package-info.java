@@ -1,8 +1,0 @@
-/**
- * The durable state of share groups: for each group and partition, the start offset and the fate of the records above it. Partition
- * leaders use it through {@link io.flotilla.broker.share.state.ShareStateStore}.
- */
-@NullMarked
-package io.flotilla.broker.share.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,110 @@
+package io.flotilla.broker.sharestate;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.internaltopic.CoordinatorClient;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ShareOffsetsRequest;
+import io.flotilla.wire.message.ShareOffsetsResponse;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Lists, resets and deletes a share group's state for an administrator. The caller checks that the group has no members. Thread-safe;
+ * futures fail as those of {@link CoordinatorClient} do.
+ */
+public final class ShareOffsets {
+    private final CoordinatorClient coordinator;
+    private final MetadataCache metadata;
+    private final Supplier<CompletableFuture<Void>> refreshed;
+
+    /**
+     * A group's progress in a partition.
+     *
+     * @param startOffset -1 if none is chosen yet
+     * @param finishedCount the finished offsets above the start offset
+     */
+    public record Position(long startOffset, int leaderEpoch, long finishedCount) {
+        /** Returns how many offsets below the partition's end await delivery or acknowledgement (KIP-1226). */
+        public long lag(long endOffset) {
+            return Math.max(0, endOffset - startOffset - finishedCount);
+        }
+    }
+
+    /** Creates the client; {@code refreshed} completes once {@code metadata} has all that was committed when it was called. */
+    public ShareOffsets(
+            CoordinatorClient coordinator, MetadataCache metadata, Supplier<CompletableFuture<Void>> refreshed) {
+        this.coordinator = coordinator;
+        this.metadata = metadata;
+        this.refreshed = refreshed;
+    }
+
+    /** Returns the group's position in each partition for which it has state. */
+    public CompletableFuture<Map<PartitionId, Position>> list(String groupId) {
+        return callIfTopicExists(request(groupId).build()).thenApply(response -> {
+            Map<PartitionId, Position> positions = new LinkedHashMap<>();
+            for (ShareOffsetsResponse.Position one : response.positions()) {
+                positions.put(
+                        new PartitionId(one.topicId(), one.partition()),
+                        new Position(one.startOffset(), one.leaderEpoch(), one.finishedCount()));
+            }
+            return positions;
+        });
+    }
+
+    /** Sets start offsets and forgets all acknowledgements and delivery counts in those partitions. */
+    public CompletableFuture<?> reset(String groupId, Map<PartitionId, Long> startOffsets) {
+        List<ShareOffsetsRequest.Reset> resets = new ArrayList<>();
+        startOffsets.forEach((partition, offset) ->
+                resets.add(new ShareOffsetsRequest.Reset(partition.topicId(), partition.partition(), offset)));
+        return resets.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : call(request(groupId).resets(resets).build());
+    }
+
+    /** Deletes the group's state in these topics. */
+    public CompletableFuture<?> deleteTopics(String groupId, List<UUID> topicIds) {
+        return callIfTopicExists(request(groupId).deletedTopics(topicIds).build());
+    }
+
+    /** Deletes all of the group's state. */
+    public CompletableFuture<?> deleteGroup(String groupId) {
+        return callIfTopicExists(request(groupId).deleteAll(true).build());
+    }
+
+    private static ShareOffsetsRequest.Builder request(String groupId) {
+        return ShareOffsetsRequest.builder().groupId(groupId);
+    }
+
+    /** Without the topic there is no state, and no reason to create the topic. */
+    private CompletableFuture<ShareOffsetsResponse> callIfTopicExists(ShareOffsetsRequest request) {
+        if (topicExists()) {
+            return call(request);
+        }
+        return refreshed
+                .get()
+                .exceptionally(failure -> {
+                    throw new CoordinatorException(
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE, "the cluster metadata has no leader at the moment");
+                })
+                .thenCompose(nothing -> topicExists()
+                        ? call(request)
+                        : CompletableFuture.completedFuture(
+                                ShareOffsetsResponse.builder().build()));
+    }
+
+    private boolean topicExists() {
+        return metadata.image().topic(ShareCoordinators.TOPIC) != null;
+    }
+
+    private CompletableFuture<ShareOffsetsResponse> call(ShareOffsetsRequest request) {
+        return coordinator.call(request.groupId(), ApiKey.SHARE_OFFSETS, request, ShareOffsetsResponse::errorCode);
+    }
+}

@@ -1,5 +1,0 @@
-/** What a partition's leader does for transactions: verifies writes with the coordinator, appends markers, and ends hanging transactions. */
-@NullMarked
-package io.flotilla.broker.txn.partition;
-
-import org.jspecify.annotations.NullMarked;
