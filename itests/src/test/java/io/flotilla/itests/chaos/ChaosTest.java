@@ -2,8 +2,8 @@ package io.flotilla.itests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.TestDirectory;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.TestDirectory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

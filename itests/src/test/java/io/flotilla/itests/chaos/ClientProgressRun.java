@@ -1,8 +1,8 @@
 package io.flotilla.itests.chaos;
 
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Clients;
-import io.flotilla.itests.real.ProcessCluster;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

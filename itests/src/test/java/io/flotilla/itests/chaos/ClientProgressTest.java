@@ -3,9 +3,9 @@ package io.flotilla.itests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.Program;
-import io.flotilla.itests.real.TestDirectory;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.Program;
+import io.flotilla.itests.harness.TestDirectory;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.flotilla.itests.chaos;
 
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.ProcessCluster;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.ProcessCluster;
 import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;

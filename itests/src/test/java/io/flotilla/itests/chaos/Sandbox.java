@@ -2,7 +2,7 @@ package io.flotilla.itests.chaos;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.flotilla.itests.real.Command;
+import io.flotilla.itests.harness.Command;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

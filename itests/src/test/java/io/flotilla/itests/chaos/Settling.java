@@ -7,7 +7,7 @@ import io.flotilla.check.Event.ReplicaLog;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.check.Violation;
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

@@ -5,9 +5,9 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.ProcessCluster;
-import io.flotilla.itests.real.Site;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.ProcessCluster;
+import io.flotilla.itests.harness.Site;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.LongBuffer;

@@ -1,6 +1,6 @@
 package io.flotilla.itests.chaos;
 
-import io.flotilla.itests.real.ProcessCluster;
+import io.flotilla.itests.harness.ProcessCluster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.flotilla.itests.chaos;
 
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.Site;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.Site;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.flotilla.itests.chaos;
 
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -17,7 +17,7 @@ import io.flotilla.itests.differential.steps.ProduceSteps;
 import io.flotilla.itests.differential.steps.QuotaSteps;
 import io.flotilla.itests.differential.steps.TelemetrySteps;
 import io.flotilla.itests.differential.steps.TopicSteps;
-import io.flotilla.itests.real.TestDirectory;
+import io.flotilla.itests.harness.TestDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

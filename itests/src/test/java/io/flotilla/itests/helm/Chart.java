@@ -3,9 +3,9 @@ package io.flotilla.itests.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.TestDirectory;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.TestDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

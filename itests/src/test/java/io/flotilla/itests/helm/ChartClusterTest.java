@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.client.tls.CertificateAuthority;
 import io.flotilla.client.tls.CertificateAuthority.Identity;
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.flotilla.itests.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

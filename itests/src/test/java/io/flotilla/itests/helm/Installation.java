@@ -1,8 +1,8 @@
 package io.flotilla.itests.helm;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Command;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

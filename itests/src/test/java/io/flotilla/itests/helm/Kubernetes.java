@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.DockerImages;
-import io.flotilla.itests.real.FreePorts;
-import io.flotilla.itests.real.TestDirectory;
+import io.flotilla.itests.containers.DockerImages;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.itests.harness.TestDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

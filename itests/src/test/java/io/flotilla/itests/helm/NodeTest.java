@@ -3,8 +3,8 @@ package io.flotilla.itests.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Command;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Command;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.Distribution;
-import io.flotilla.itests.real.TestDirectory;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.Distribution;
+import io.flotilla.itests.harness.TestDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

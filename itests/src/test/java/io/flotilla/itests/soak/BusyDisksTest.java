@@ -3,12 +3,12 @@ package io.flotilla.itests.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.chaos.SlowMachines;
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Cli;
-import io.flotilla.itests.real.FreePorts;
-import io.flotilla.itests.real.ProcessCluster;
-import io.flotilla.itests.real.Site;
-import io.flotilla.itests.real.TestDirectory;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Cli;
+import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.itests.harness.ProcessCluster;
+import io.flotilla.itests.harness.Site;
+import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.itests.soak.load.ClusterTestLoad;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.flotilla.itests.soak;
 
 import io.flotilla.itests.chaos.FaultKind;
-import io.flotilla.itests.real.ProcessCluster;
+import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.soak.load.Journal;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.itests.chaos.Sandbox;
 import io.flotilla.itests.chaos.SlowMachines;
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.Release;
-import io.flotilla.itests.real.SeaweedFs;
-import io.flotilla.itests.real.TestDirectory;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.Release;
+import io.flotilla.itests.harness.SeaweedFs;
+import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.itests.soak.load.Journal;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.flotilla.itests.soak;
 
-import io.flotilla.itests.real.Command;
-import io.flotilla.itests.real.ProcessCluster;
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.soak.load.Journal;
 import java.io.IOException;
 import java.nio.file.Files;

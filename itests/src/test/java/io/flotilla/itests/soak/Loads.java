@@ -1,7 +1,7 @@
 package io.flotilla.itests.soak;
 
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Site;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Site;
 import io.flotilla.itests.soak.load.BackoffLoad;
 import io.flotilla.itests.soak.load.BackupLoad;
 import io.flotilla.itests.soak.load.ClusterTestLoad;

@@ -1,6 +1,6 @@
 package io.flotilla.itests.soak.load;
 
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

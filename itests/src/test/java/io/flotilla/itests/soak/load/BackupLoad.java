@@ -2,7 +2,7 @@ package io.flotilla.itests.soak.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.flotilla.itests.soak.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Release;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

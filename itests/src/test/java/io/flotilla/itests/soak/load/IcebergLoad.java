@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,9 +1,9 @@
 package io.flotilla.itests.soak.load;
 
-import io.flotilla.itests.real.Await;
-import io.flotilla.itests.real.Cli;
-import io.flotilla.itests.real.Clients;
-import io.flotilla.itests.real.Command;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Cli;
+import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.flotilla.itests.soak.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;

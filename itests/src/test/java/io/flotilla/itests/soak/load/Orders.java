@@ -2,7 +2,7 @@ package io.flotilla.itests.soak.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;

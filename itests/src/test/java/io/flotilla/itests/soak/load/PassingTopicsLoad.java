@@ -2,7 +2,7 @@ package io.flotilla.itests.soak.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.itests.real.Await;
+import io.flotilla.itests.harness.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.flotilla.itests.soak.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.itests.real.ExactCounter;
+import io.flotilla.itests.harness.ExactCounter;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.flotilla.itests.soak.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.itests.real.Clients;
+import io.flotilla.itests.harness.Clients;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,0 +1,89 @@
+package io.flotilla.itests.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.itests.harness.Command;
+import io.flotilla.itests.harness.TestDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code bin/flotilla} asks of Java and Maven. Scripts stand in for both. */
+final class LauncherTest {
+    private final Path home = TestDirectory.empty("launcher test");
+
+    @BeforeEach
+    void install() throws IOException {
+        write("bin/flotilla", Files.readString(Path.of("../bin/flotilla")));
+        write("tools/bin/java", "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        Files.createDirectory(home.resolve("lib"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "sim"})
+    void onlyLinuxGetsLinuxsOptions(String command) {
+        assertThat(flotilla("linux-gnu", command).orFail().lines()).contains("-XX:+UseTransparentHugePages");
+        assertThat(flotilla("darwin24", command).orFail().lines())
+                .contains(home + "/lib/*")
+                .doesNotContain("-XX:+UseTransparentHugePages", "-XX:+IgnoreUnrecognizedVMOptions");
+    }
+
+    @Test
+    void onlyLinuxLowersTheCompilersPriority() {
+        assertThat(flotilla("linux-gnu", "start").orFail().lines())
+                .contains("-Dflotilla.compiler.nice=10", "-XX:-UseDynamicNumberOfCompilerThreads");
+        assertThat(flotilla("darwin24", "start").orFail().output()).doesNotContain("compiler.nice");
+    }
+
+    @Test
+    void aCheckoutBuildsOnceAndShowsItsProgress() throws IOException {
+        checkoutWithMaven("""
+                echo '[INFO] Building Flotilla: wire 1.0     [2/12]'
+                for i in $(seq 150); do echo '[INFO] Downloaded from central: a.jar'; done
+                mkdir -p broker/target/flotilla-1.0/flotilla-1.0/lib
+                """);
+
+        Command.Result first = flotilla("darwin24", "version").orFail();
+
+        assertThat(first.errors())
+                .containsSubsequence("(first use)", "[2/12] wire", "downloaded 100 files")
+                .hasLineCount(3);
+        assertThat(first.lines()).contains(home + "/broker/target/flotilla-1.0/flotilla-1.0/lib/*");
+        assertThat(flotilla("darwin24", "version")).isEqualTo(new Command.Result(0, first.output(), ""));
+    }
+
+    @Test
+    void aFailedBuildSaysWhyAndRunsNothing() throws IOException {
+        checkoutWithMaven("echo '[ERROR] no network'; exit 1");
+
+        Command.Result result = flotilla("darwin24", "version");
+
+        assertThat(result.exit()).isOne();
+        assertThat(result.errors()).contains("no network", "build.log");
+        assertThat(result.output()).isEmpty();
+    }
+
+    private void checkoutWithMaven(String script) throws IOException {
+        write("bin/build", Files.readString(Path.of("../bin/build")));
+        write("pom.xml", "  <version>1.0</version>\n");
+        write("broker/pom.xml", "");
+        write("tools/bin/mvn", "#!/bin/sh\n" + script);
+    }
+
+    private Command.Result flotilla(String system, String command) {
+        String path = "PATH=" + home.resolve("tools/bin") + ":" + System.getenv("PATH");
+        return Command.of("env", "-i", path, "OSTYPE=" + system, "bin/flotilla", command)
+                .in(home)
+                .run();
+    }
+
+    private void write(String name, String text) throws IOException {
+        Path file = home.resolve(name);
+        Files.createDirectories(file.getParent());
+        assertThat(Files.writeString(file, text).toFile().setExecutable(true)).isTrue();
+    }
+}

@@ -1,0 +1,2 @@
+/** The web console of real brokers. */
+package io.flotilla.itests.console;

@@ -1,0 +1,83 @@
+package io.flotilla.itests.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Cli;
+import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.KafkaTools;
+import io.flotilla.itests.harness.SharedCluster;
+import io.flotilla.itests.harness.TestDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Runs the queue example of {@code docs/develop/queues.md} as the page has it: the setup, the worker, and the commands after it. */
+@Tag("full")
+@ExtendWith(SharedCluster.class)
+final class QueueExampleTest {
+    private static final Pattern BLOCK = Pattern.compile("(?s)```\\w+\\n(.*?)```");
+    private static final Pattern STEP =
+            Pattern.compile("(?m)^\\$ (?:printf '(.*)' \\| )?bin/flotilla (.*)\\n((?:[^$].*\\n)*)");
+
+    @Test
+    void jobsThatFailedInAnOutageFinishAfterARedrive(Clients clients) throws Exception {
+        String page = Files.readString(Path.of("..", "docs", "develop", "queues.md"));
+        List<String> blocks = BLOCK.matcher(page.substring(page.indexOf("## Build a queue")))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        Path directory = TestDirectory.empty("queue-example");
+        Path output = directory.resolve("output");
+
+        play(blocks.get(0), clients, false);
+        Process worker = start(blocks.get(1).replace("127.0.0.1:9092", clients.bootstrap()), directory, output);
+        try {
+            Await.untilAsserted(() -> assertDeliveries(output, blocks.get(2)));
+            Await.untilAsserted(() -> play(blocks.get(3), clients, true));
+            Files.createDirectory(directory.resolve("squares"));
+            play(blocks.get(4), clients, true);
+            Await.untilAsserted(() -> assertDeliveries(output, blocks.get(2) + blocks.get(5)));
+        } finally {
+            worker.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Ignores the client's log, and the order, which a share group does not keep. */
+    private static void assertDeliveries(Path output, String expected) throws IOException {
+        assertThat(Files.readAllLines(output))
+                .filteredOn(line -> line.contains(", delivery "))
+                .containsExactlyInAnyOrderElementsOf(expected.lines().toList());
+    }
+
+    private static void play(String transcript, Clients clients, boolean checksOutput) {
+        Matcher step = STEP.matcher(transcript);
+        int steps = 0;
+        for (; step.find(); steps++) {
+            String input = step.group(1) == null ? "" : step.group(1).replace("\\n", "\n");
+            String printed = new Cli(clients).reading(input).out(step.group(2).replace("'", ""));
+            if (checksOutput) {
+                assertThat(printed).isEqualTo(step.group(3));
+            }
+        }
+        assertThat(transcript.lines().filter(line -> line.startsWith("$ ")))
+                .isNotEmpty()
+                .hasSize(steps);
+    }
+
+    private static Process start(String source, Path directory, Path output) throws IOException {
+        Path file = Files.writeString(directory.resolve("Worker.java"), source);
+        return new ProcessBuilder(
+                        KafkaTools.tool(file.toAbsolutePath().toString()).words())
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+    }
+}

@@ -1,0 +1,2 @@
+/** Consumer, share and streams groups with real clients. */
+package io.flotilla.itests.groups;

@@ -1,0 +1,2 @@
+/** Topics as Iceberg tables. */
+package io.flotilla.itests.iceberg;

@@ -1,0 +1,2 @@
+/** Mirroring from real Kafka and Flotilla clusters. */
+package io.flotilla.itests.mirroring;

@@ -1,0 +1,2 @@
+/** Brokers on emulated Windows and Arm. */
+package io.flotilla.itests.platforms;

@@ -1,0 +1,2 @@
+/** Failover, reassignment and membership of real brokers. */
+package io.flotilla.itests.replication;

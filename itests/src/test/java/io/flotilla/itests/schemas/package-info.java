@@ -1,0 +1,2 @@
+/** The schema registry with real clients. */
+package io.flotilla.itests.schemas;

@@ -1,0 +1,2 @@
+/** Tiered storage, backup and restore. */
+package io.flotilla.itests.tiering;

@@ -1,0 +1,132 @@
+package io.flotilla.itests.upgrades;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.mirror.Mirrors;
+import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.ProcessCluster;
+import io.flotilla.itests.harness.Release;
+import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.log.LogFlags;
+import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.OpenResult;
+import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.log.inspect.Problem;
+import io.flotilla.log.inspect.Verifier;
+import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.LogConfig;
+import io.flotilla.log.model.Losses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The present code opens a data directory of every format version and serves all of it. {@link FixtureWriter} wrote them. */
+final class FixtureTest {
+    static final Path FIXTURES = Path.of("src", "test", "resources", "fixtures");
+
+    static IntStream formatVersions() {
+        return IntStream.rangeClosed(Feature.FORMAT.lowest(), Feature.FORMAT.highest());
+    }
+
+    @ParameterizedTest(name = "format version {0}")
+    @MethodSource("formatVersions")
+    void opensWholeAndTakesNewRecords(int formatVersion) throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-" + formatVersion))) {
+            unzip(formatVersion, cluster.data(1));
+            boolean hasFeatures = formatVersion >= FeatureFixture.SINCE_FORMAT;
+            Map<String, String> properties =
+                    hasFeatures ? FeatureFixture.properties(cluster.data(1)) : Fixture.PROPERTIES;
+            SchemaFixture schemas = new SchemaFixture();
+            if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
+                properties.putAll(schemas.properties());
+            }
+            cluster.startBroker(1, Release.PRESENT, properties);
+            cluster.awaitReady();
+            Clients clients = new Clients(cluster.bootstrap());
+
+            if (formatVersion >= StreamsFixture.SINCE_FORMAT) {
+                new StreamsFixture(clients).assertWhole();
+                new SubscriptionFixture(clients).assertWhole();
+            }
+            new Fixture(clients).assertWhole();
+            if (hasFeatures) {
+                new FeatureFixture(clients).assertWhole();
+            }
+            if (formatVersion >= BackupFixture.SINCE_FORMAT) {
+                new BackupFixture(cluster.bootstrap()).assertWhole();
+            }
+            if (formatVersion >= SettingsFixture.SINCE_FORMAT) {
+                new SettingsFixture(clients).assertWhole();
+            }
+            if (formatVersion >= SettingsFixture.CLUSTER_SINCE_FORMAT) {
+                new SettingsFixture(clients).assertClusterSettings();
+            }
+            if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
+                schemas.assertWhole();
+            }
+            MirrorFixture mirrors = new MirrorFixture(clients);
+            if (formatVersion >= MirrorFixture.SINCE_FORMAT) {
+                mirrors.assertWhole();
+            }
+            assertThat(clients.formatVersion(1)).isEqualTo(Feature.FORMAT.highest());
+            assertThat(clients.produce(new TopicPartition("codec-lz4", 0), "new")
+                            .get(0)
+                            .offset())
+                    .isEqualTo(Fixture.RECORDS);
+
+            assertThat(cluster.stop(1)).isZero();
+            cluster.assertLogsClean();
+            if (formatVersion >= MirrorFixture.SINCE_FORMAT) {
+                mirrors.assertStored(cluster.data(1));
+            }
+            if (formatVersion >= Mirrors.SPLIT_GROUPS_VERSION) {
+                MirrorFixture.assertSplitGroupsStored(cluster.data(1));
+            }
+            List<Problem> problems = new ArrayList<>();
+            new Verifier(new JdkFileSystem(), problems::add).verify(cluster.data(1));
+            assertThat(problems).isEmpty();
+        }
+    }
+
+    /** A sole replica leads whatever the verdict is, so this opens the logs as if they had peers. */
+    @ParameterizedTest(name = "format version {0}")
+    @MethodSource("formatVersions")
+    void noReplicaAbstains(int formatVersion) throws Exception {
+        Path data = TestDirectory.empty("fixture-votes-" + formatVersion);
+        unzip(formatVersion, data);
+        JdkFileSystem files = new JdkFileSystem();
+        MetaProperties owner = MetaProperties.read(files, data).orElseThrow();
+        LogDirectory directory = LogDirectory.open(files, data, owner, task -> {});
+        try {
+            assertThat(directory.logs().list()).isNotEmpty().allSatisfy(id -> {
+                OpenResult result = directory.logs().open(id, new byte[0], LogConfig.DEFAULT, 0, Losses.FETCHED);
+                LogFlags flags = ((OpenResult.Opened) result).log().flags();
+                assertThat(flags.isForgetful()).isFalse();
+                assertThat(flags.isIncomplete()).isFalse();
+            });
+        } finally {
+            directory.abandon();
+        }
+    }
+
+    static void unzip(int formatVersion, Path directory) throws IOException {
+        Path zip = FIXTURES.resolve("format-" + formatVersion + ".zip");
+        try (ZipInputStream in = new ZipInputStream(Files.newInputStream(zip))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(in, file);
+            }
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package io.flotilla.itests.upgrades;
+
+import static io.flotilla.itests.harness.Clients.get;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.flotilla.broker.group.classic.GroupRecords;
+import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.itests.harness.Account;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Cli;
+import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.SaslBroker;
+import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.itests.mirroring.Mirrored;
+import io.flotilla.wire.message.ClusterAclRecord;
+import io.flotilla.wire.message.ClusterMirrorLinkRecord;
+import io.flotilla.wire.message.ClusterMirrorTopicRecord;
+import io.flotilla.wire.message.Message;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.Records;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+/**
+ * What data directories hold from format version 4 on: a link with a copied ACL, a copied group offset and a retired topic, mirrors in
+ * each phase, and a deleted link. Change nothing here that an old fixture would contradict.
+ */
+final class MirrorFixture {
+    static final int SINCE_FORMAT = 4;
+
+    private static final String TOPICS = "feature-mirror-.*";
+    private static final String COPYING = "feature-mirror-copying";
+    private static final String STOPPED = "feature-mirror-stopped";
+    private static final String PROMOTED = "feature-mirror-promoted";
+    private static final String RETIRED = "feature-mirror-retired";
+    private static final String ORPHAN = "feature-orphan";
+    private static final String OFFSETS_TOPIC = "__consumer_offsets";
+    private static final String GROUP = "mirrored";
+    private static final String[] VALUES = Clients.numbered("copied ", 5);
+    private static final int START = 2;
+    private static final long RATE = 1 << 20;
+    private static final Map<TopicPartition, OffsetAndMetadata> OFFSETS =
+            Map.of(new TopicPartition(COPYING, 0), new OffsetAndMetadata(3, "note"));
+
+    private final Clients clients;
+    private final Cli cli;
+    private String sourceClusterId;
+
+    MirrorFixture(Clients clients) {
+        this.clients = clients.plus("allow.auto.create.topics", false);
+        this.cli = new Cli(clients);
+    }
+
+    /** The properties of the writing broker. The reading one needs none. */
+    static Map<String, String> properties(SaslBroker source) throws IOException {
+        Account user = Account.create("mirror", source.bootstrap, TestDirectory.empty("fixture-link"));
+        source.cli().reading(user.password() + "\n").out("user create mirror");
+        source.cli().out("acl create --user mirror --topic * --operation read,describe_configs");
+        source.cli().out("acl create --user mirror --group * --cluster --operation describe");
+        Map<String, String> properties = new HashMap<>(user.linkProperties("old"));
+        properties.putAll(user.linkProperties("gone"));
+        properties.put("mirror.sync.interval.ms", "200");
+        properties.put("mirror.promotion.quiet.ms", "200");
+        return properties;
+    }
+
+    /** Writes what the metadata snapshot will hold. */
+    void writeFirstHalf(SaslBroker source) throws Exception {
+        Clients there = source.clients("SCRAM-SHA-512", "admin", SaslBroker.PASSWORD);
+        List<String> topics = List.of(COPYING, STOPPED, PROMOTED, RETIRED, ORPHAN);
+        try (Admin admin = there.admin()) {
+            for (String topic : topics) {
+                get(admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("retention.ms", "-1"))))
+                        .all());
+                there.produce(new TopicPartition(topic, 0), VALUES);
+            }
+            get(admin.deleteRecords(Map.of(new TopicPartition(COPYING, 0), RecordsToDelete.beforeOffset(START)))
+                    .all());
+            get(admin.alterConsumerGroupOffsets(GROUP, OFFSETS).all());
+        }
+        source.cli().out("acl create --user bob --operation read --deny --topic " + COPYING);
+        cli.out("mirror create old --acls --groups " + GROUP + " --topics " + TOPICS);
+        cli.out("mirror create gone --topics " + ORPHAN);
+        for (String topic : topics) {
+            Await.untilAsserted(
+                    () -> assertThat(Clients.values(clients.consumeAll(topic))).contains(VALUES[4]));
+        }
+        Await.untilAsserted(this::assertOffsets);
+        cli.out("mirror promote old --yes --topics " + RETIRED);
+        cli.out("topic delete " + RETIRED);
+    }
+
+    /** Writes the metadata records that follow the snapshot. */
+    void writeSecondHalf(SaslBroker source) throws Exception {
+        cli.out("mirror update old --rate " + RATE);
+        cli.out("mirror delete gone");
+        // From format version 5 on, these store a handover and the flag.
+        cli.out("group seek moved --create consumer --to-end --topic " + COPYING);
+        cli.out("mirror promote old --yes --allow-split-groups --topics " + PROMOTED);
+        clients.produce(new TopicPartition(PROMOTED, 0), "own");
+        source.cli().out("topic delete " + STOPPED);
+        source.createTopic(STOPPED);
+        Await.untilAsserted(() ->
+                assertThat(partition("old", STOPPED).get("cause").asText()).isEqualTo("source-recreated"));
+    }
+
+    /** Fails unless the broker serves all that was written. */
+    void assertWhole() throws Exception {
+        JsonNode link = cli.json("mirror status old").get("links").get(0);
+        sourceClusterId = link.get("sourceCluster").asText();
+        assertThat(link.get("topicPattern").asText()).isEqualTo(TOPICS);
+        assertThat(link.get("groupPattern").asText()).isEqualTo(GROUP);
+        assertThat(link.get("acls").asBoolean()).isTrue();
+        assertThat(link.get("bytesPerSecond").asLong()).isEqualTo(RATE);
+        assertThat(link.get("topics").findValuesAsText("topic")).containsExactly(COPYING, PROMOTED, STOPPED);
+        Await.untilAsserted(() -> {
+            assertThat(partition("old", COPYING).get("startOffset").asLong()).isEqualTo(START);
+            assertThat(partition("old", STOPPED).get("cause").asText()).isEqualTo("source-recreated");
+            assertThat(partition("old", PROMOTED).get("state").asText()).isEqualTo("promoted");
+            assertThat(partition("old", PROMOTED).get("copiedOffset").asLong()).isEqualTo(VALUES.length);
+            assertThat(partition("gone", ORPHAN).get("state").asText()).isEqualTo("paused");
+        });
+        assertThat(clients.consumeAll(COPYING))
+                .extracting(ConsumerRecord::offset)
+                .containsExactly(2L, 3L, 4L);
+        assertThat(Clients.values(clients.consumeAll(STOPPED))).containsExactly(VALUES);
+        assertThat(Clients.values(clients.consumeAll(PROMOTED)))
+                .startsWith(VALUES)
+                .endsWith("own");
+        assertOffsets();
+    }
+
+    private void assertOffsets() throws Exception {
+        try (Admin admin = clients.admin()) {
+            assertThat(get(admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata()))
+                    .isEqualTo(OFFSETS);
+        }
+        // No request tells that a link wrote an offset.
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", clients.bootstrap(), "auto.offset.reset", "earliest");
+        try (var raw = new KafkaConsumer<>(settings, new StringDeserializer(), new ByteArrayDeserializer())) {
+            raw.assign(List.of(new TopicPartition(OFFSETS_TOPIC, 0), new TopicPartition(OFFSETS_TOPIC, 1)));
+            Await.until("a stored offset is marked as copied", () -> StreamSupport.stream(
+                            raw.poll(Duration.ofMillis(100)).spliterator(), false)
+                    .anyMatch(record -> record.key().contains(COPYING)
+                            && GroupRecords.readOffset(Unpooled.wrappedBuffer(record.value()))
+                                    .copied()));
+        }
+    }
+
+    /**
+     * Fails unless a stopped broker's metadata has the bytes that the present code writes for the retired topic and for the ACL's link.
+     * Requests show them only while the source runs. Follows {@link #assertWhole}.
+     */
+    void assertStored(Path data) throws IOException {
+        StringBuilder log = new StringBuilder();
+        try (DirectoryStream<Path> segments = Files.newDirectoryStream(data.resolve("__cluster_metadata-0"), "*.log")) {
+            for (Path segment : segments) {
+                log.append(Files.readString(segment, ISO_8859_1));
+            }
+        }
+        for (Message record : List.of(
+                new ClusterMirrorLinkRecord("old", sourceClusterId, TOPICS, GROUP, true, RATE, false, List.of(RETIRED)),
+                new ClusterAclRecord(
+                        false,
+                        ResourceType.TOPIC.code(),
+                        COPYING,
+                        PatternType.LITERAL.code(),
+                        "User:bob",
+                        "*",
+                        Operation.READ.code(),
+                        AclPermissionType.DENY.code(),
+                        "old"))) {
+            assertThat(log.indexOf(new String(RecordType.encode(record).value(), ISO_8859_1)))
+                    .as("where the metadata log has %s", record)
+                    .isNotNegative();
+        }
+    }
+
+    /** Fails unless a stopped broker's logs have the handover and the promotion's flag, which no request shows. */
+    static void assertSplitGroupsStored(Path data) throws IOException {
+        assertThat(records(data, OFFSETS_TOPIC))
+                .filteredOn(record ->
+                        record.keyText().contains("moved") && record.keyText().contains(COPYING))
+                .extracting(record -> GroupRecords.readOffset(record.value()).handover())
+                .containsOnly(0L);
+        ByteBuf key = Unpooled.wrappedBuffer(
+                RecordType.encode(ClusterMirrorTopicRecord.builder().build()).key());
+        assertThat(records(data, "__cluster_metadata"))
+                .filteredOn(record -> key.equals(record.key()))
+                .extracting(Record::value)
+                .anyMatch(value ->
+                        ClusterMirrorTopicRecord.read(value, value.readShort()).allowsSplitGroups());
+    }
+
+    private static List<Record> records(Path data, String topic) throws IOException {
+        List<Record> records = new ArrayList<>();
+        PathMatcher segments = data.getFileSystem().getPathMatcher("glob:**/" + topic + "-*/*.log");
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path segment : files.filter(segments::matches).toList()) {
+                BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(Files.readAllBytes(segment)));
+                while (cursor.next() == BatchCursor.Step.BATCH) {
+                    if (!cursor.batch().isControl()) {
+                        records.addAll(Records.list(cursor.batch(), 1 << 20));
+                    }
+                }
+            }
+        }
+        return records;
+    }
+
+    private JsonNode partition(String link, String topic) {
+        return Mirrored.status(cli, link, topic).get("partitions").get(0);
+    }
+}

@@ -1,0 +1,143 @@
+package io.flotilla.itests.upgrades;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.metadata.Feature;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Cli;
+import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.itests.harness.Load;
+import io.flotilla.itests.harness.ProcessCluster;
+import io.flotilla.itests.harness.Release;
+import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.itests.harness.TransactionLoad;
+import io.flotilla.itests.mirroring.Mirrored;
+import io.flotilla.itests.schemas.RegistryAt;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Upgrades a cluster of the previous release broker by broker, rolls it back, and upgrades it for good. Every mix of releases takes
+ * records, transactions, topics and schemas, and mirrors another cluster.
+ */
+@Tag("full")
+final class RollbackTest {
+    private static final int PREVIOUS_FORMAT = 5;
+    private static final Map<String, String> HELD = Map.of("feature.auto.upgrade.enable", "false");
+    private static final List<Integer> BROKERS = List.of(1, 2, 3);
+    private static final int PARTITIONS = 3;
+    private static final String PLAIN = "plain";
+    private static final String LEDGER = "ledger";
+    private static final String MIRRORED = "mirrored";
+
+    private final ProcessCluster source = ProcessCluster.start(1, TestDirectory.empty("rollback-source"), Map.of());
+    private final ProcessCluster cluster = ProcessCluster.stopped(3, TestDirectory.empty("rollback"));
+    private final List<RegistryAt> registries =
+            IntStream.of(FreePorts.find(3)).mapToObj(RegistryAt::new).toList();
+    private final Clients clients = new Clients(cluster.bootstrap());
+    private final Mirrored mirror = new Mirrored("old", new Clients(source.bootstrap()), clients, new Cli(clients));
+
+    /** The name of each step, which is also that of its topic, its record, and its schema with the id index + 1. */
+    private final List<String> steps = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        cluster.close();
+        source.close();
+    }
+
+    @Test
+    void anUpgradeAndItsRollbackKeepEveryRecordSchemaAndLink() throws Exception {
+        Release previous = Release.build(Release.FOURTH_COMMIT);
+        for (int id : BROKERS) {
+            start(id, previous, Map.of());
+        }
+        cluster.awaitReady();
+        clients.createTopic(PLAIN, PARTITIONS, Map.of("segment.bytes", "65536"));
+        clients.createTopic(LEDGER, PARTITIONS);
+        new Cli(mirror.source()).out("topic create " + MIRRORED + " --partitions 1");
+        mirror.cli().out("mirror create old --topics " + MIRRORED);
+
+        Load load = new Load(clients, PLAIN, PARTITIONS, 100);
+        TransactionLoad transactions = new TransactionLoad(clients, LEDGER, PARTITIONS);
+        try (load;
+                transactions) {
+            load.start();
+            step();
+            roll(Release.PRESENT, HELD, BROKERS);
+            assertWhole(PREVIOUS_FORMAT);
+
+            // A rollback may follow a crash, so the old release must also recover the new one's files.
+            cluster.kill(1);
+            start(1, previous, Map.of());
+            step();
+            roll(previous, Map.of(), List.of(2, 3));
+            assertWhole(PREVIOUS_FORMAT);
+
+            roll(Release.PRESENT, Map.of(), BROKERS);
+            assertWhole(Feature.FORMAT.highest());
+            step();
+        }
+        load.assertStored(clients);
+        assertThat(Clients.values(Mirrored.read(clients, LEDGER, "read_committed")))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(transactions.committed());
+        mirror.cli().out("partition verify --all");
+        cluster.assertLogsClean();
+    }
+
+    private void roll(Release release, Map<String, String> properties, List<Integer> brokers) throws Exception {
+        for (int id : brokers) {
+            assertThat(cluster.stop(id)).isZero();
+            start(id, release, properties);
+            step();
+        }
+    }
+
+    private void start(int id, Release release, Map<String, String> more) throws Exception {
+        Map<String, String> properties = new HashMap<>(more);
+        properties.put("schema.registry.listener", registries.get(id - 1).address());
+        properties.put("mirror.link.old.bootstrap.servers", source.bootstrap());
+        properties.put("transaction.state.log.num.partitions", "3");
+        cluster.startBroker(id, release, properties);
+    }
+
+    /** Adds a topic with a record, a schema and a mirrored record, once all brokers are ready. */
+    private void step() throws Exception {
+        cluster.awaitReady();
+        String name = "step" + steps.size();
+        steps.add(name);
+        clients.createTopic(name, 1);
+        clients.produce(new TopicPartition(name, 0), name);
+        RegistryAt registry = registries.get(steps.size() % registries.size());
+        Await.untilAsserted(() -> registry.register(name, name).orFail());
+        mirror.source().produce(new TopicPartition(MIRRORED, 0), name);
+        mirror.awaitCopy(MIRRORED);
+    }
+
+    private void assertWhole(int formatVersion) {
+        for (int id : BROKERS) {
+            Await.untilAsserted(() -> assertThat(clients.formatVersion(id)).isEqualTo(formatVersion));
+        }
+        for (String name : steps) {
+            assertThat(Clients.values(clients.consumeAll(name))).containsExactly(name);
+            for (RegistryAt registry : registries) {
+                Await.untilAsserted(() -> {
+                    var version =
+                            registry.get("/subjects/" + name + "/versions/1").orFail();
+                    assertThat(version.get("id").asInt()).isEqualTo(steps.indexOf(name) + 1);
+                    assertThat(version.get("schema").asText()).isEqualTo(RegistryAt.schema(name));
+                });
+            }
+        }
+        assertThat(Clients.values(clients.consumeAll(MIRRORED))).isEqualTo(steps);
+    }
+}

@@ -1,0 +1,2 @@
+/** Data of older releases, rolling upgrades and rollbacks. */
+package io.flotilla.itests.upgrades;
