@@ -14,23 +14,18 @@
       <directoryMode>0755</directoryMode>
       <outputFileNameMapping>${artifact.groupId}.${artifact.artifactId}-${artifact.version}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
-    <!-- The licence and notice files of each library, in a folder named like its jar. -->
-    <dependencySet>
-      <outputDirectory>licenses/${artifact.groupId}.${artifact.artifactId}-${artifact.version}</outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-      <excludes><exclude>io.flotilla:*</exclude></excludes>
-      <unpack>true</unpack>
-      <unpackOptions>
-        <includes><include>%regex[(?i).*(licen[cs]e|notice|copying).*]</include></includes>
-        <excludes><exclude>**/*.class</exclude></excludes>
-      </unpackOptions>
-    </dependencySet>
   </dependencySets>
   <fileSets>
     <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>${project.build.directory}/licenses</directory>
       <outputDirectory>licenses</outputDirectory>
+      <includes><include>bom.cdx.json</include></includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
