@@ -150,7 +150,7 @@ class WallsTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.flotilla.raft..", "io.flotilla.broker..")
                     .or(resideInAPackage("io.flotilla.wire..")
-                            .and(not(resideInAPackage("io.flotilla.wire.record..")))));
+                            .and(not(resideInAnyPackage("io.flotilla.wire.record..", "io.flotilla.wire.format")))));
 
     @ArchTest
     static final ArchRule portsKnowNoBrokerLogic = classes()

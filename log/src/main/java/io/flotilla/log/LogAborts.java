@@ -12,6 +12,7 @@ import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.recovery.AbortScan;
 import io.flotilla.log.segment.LogState;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -190,7 +191,8 @@ final class LogAborts {
             });
             return;
         }
-        boolean mayWrite = store.formatVersion().getAsInt() >= AbortIndex.SINCE_FORMAT;
+        boolean mayWrite =
+                FormatGate.ABORT_INDEX_FILES.isOpenAt(store.formatVersion().getAsInt());
         AbortIndex.Append append = mayWrite ? log.state().nextAbortAppend(MIN_APPEND) : null;
         if (append != null) {
             snapshotWanted |= index.recent().size() >= AbortIndex.MAX_APPEND;

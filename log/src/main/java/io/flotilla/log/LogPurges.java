@@ -2,7 +2,7 @@ package io.flotilla.log;
 
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.model.PurgeMarks;
-import io.flotilla.log.segment.PurgeMarksFile;
+import io.flotilla.wire.format.FormatGate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +97,9 @@ public final class LogPurges {
 
     /** Queues the file's update, if one is due, ahead of the appends and swaps that depend on it. */
     void save() {
-        if (unsaved && log.isUsable() && store.formatVersion().getAsInt() >= PurgeMarksFile.FORMAT_VERSION) {
+        if (unsaved
+                && log.isUsable()
+                && FormatGate.PURGE_MARKS_FILE.isOpenAt(store.formatVersion().getAsInt())) {
             unsaved = false;
             log.writer().steps().savePurgeMarks(marks);
             log.writer().kick();

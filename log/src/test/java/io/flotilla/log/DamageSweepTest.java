@@ -10,9 +10,9 @@ import io.flotilla.log.StoppedReplica.History;
 import io.flotilla.log.StoppedReplica.Tail;
 import io.flotilla.log.fs.memory.FileDamage;
 import io.flotilla.log.meta.LastStop;
-import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.verdict.LossEvidence;
 import io.flotilla.log.verdict.VoteVerdict;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** No damage to one file lets a replica vote without what it acknowledged, and each part of the rule is needed for that. */
 class DamageSweepTest {
-    private static final int FORMAT = RedoJournal.REQUIRED_SINCE_FORMAT;
+    private static final int FORMAT = FormatGate.REQUIRED_REDO_JOURNAL.since();
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.flotilla");
     private final Level level = logger.getLevel();

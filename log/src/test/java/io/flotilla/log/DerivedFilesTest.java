@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardState;
-import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.RaftEntryBatch;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
@@ -43,7 +43,7 @@ class DerivedFilesTest {
 
         Stopped(boolean trimmed, boolean compacted, boolean killed) throws IOException {
             fixture.open();
-            fixture.directory.raiseFormat(PartitionMetadata.CONFIGURATION_SINCE_FORMAT);
+            fixture.directory.raiseFormat(FormatGate.PARTITION_METADATA_CONFIGURATION.since());
             fixture.await(fixture.log.close());
             fixture.directory.logs().delete(LogFixture.ID);
             fixture.closeAndReopen();

@@ -10,6 +10,7 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.PreparedObject;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.TransactionMarker;
@@ -80,7 +81,7 @@ class ManyAbortsTest {
         assertThat(snapshotBytes()).isGreaterThan(70L * ROUND * 32);
         checkReads(70);
 
-        fixture.directory.raiseFormat(AbortIndex.SINCE_FORMAT);
+        fixture.directory.raiseFormat(FormatGate.ABORT_INDEX_FILES.since());
         fixture.log.tick(fixture.now);
         fixture.tasks.runAll();
         assertThat(snapshotBytes()).isLessThan(MAX_SNAPSHOT_BYTES);
@@ -90,7 +91,7 @@ class ManyAbortsTest {
 
     private void check(Path directory, int rounds) throws IOException {
         open(directory);
-        fixture.directory.raiseFormat(AbortIndex.SINCE_FORMAT);
+        fixture.directory.raiseFormat(FormatGate.ABORT_INDEX_FILES.since());
         write(rounds);
         assertThat(index().recent().size()).isLessThan(LogAborts.MIN_APPEND);
 

@@ -1,8 +1,8 @@
 package io.flotilla.log;
 
-import io.flotilla.log.index.AbortIndex;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
@@ -25,7 +25,7 @@ abstract class TransactionalLog extends CompactedLog {
     private static final int MAX_RETRIES = 20;
 
     void allowAbortFiles() throws IOException {
-        fixture.directory.raiseFormat(AbortIndex.SINCE_FORMAT);
+        fixture.directory.raiseFormat(FormatGate.ABORT_INDEX_FILES.since());
     }
 
     List<AbortedTransaction> aborted(long fromOffset, long toOffset) throws IOException {

@@ -5,9 +5,9 @@ import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
-import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.wire.format.FormatGate;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
@@ -34,7 +34,7 @@ public record BalanceSettings(
         boolean enabled = Objects.requireNonNullElse(
                 layers.value(BalanceProperties.AUTO_REPLICA_REBALANCE), image.balancesByDefault());
         return new BalanceSettings(
-                enabled && image.features().formatVersion() >= BalanceState.FORMAT_VERSION,
+                enabled && image.features().allows(FormatGate.BALANCER),
                 layers.value(BalanceProperties.AUTO_LEADER_REBALANCE)
                         ? layers.value(BalanceProperties.LEADER_IMBALANCE_PERCENTAGE)
                         : NEVER,
@@ -43,7 +43,7 @@ public record BalanceSettings(
                 layers.value(BalanceProperties.REBALANCE_MOVES),
                 layers.value(StorageProperties.MIN_FREE_BYTES),
                 // An older metadata leader would undo it.
-                image.features().formatVersion() >= 4
+                image.features().allows(FormatGate.LEADER_PREFERENCE)
                         ? layers.value(BalanceProperties.LEADERS_PREFERENCE)
                         : LeaderPreference.NONE);
     }

@@ -4,6 +4,7 @@ import io.flotilla.broker.controller.BalanceChanges;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.metadata.BalanceState;
@@ -12,7 +13,6 @@ import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.ApiException;
-import io.flotilla.broker.request.Route;
 import io.flotilla.wire.message.BrokerState;
 import java.util.Collections;
 import java.util.List;
@@ -207,7 +207,7 @@ public final class Balancer {
     }
 
     private static @Nullable Void ignoreLostLeadership(Throwable failure) {
-        if (!(Route.cause(failure) instanceof ApiException)) {
+        if (!(Futures.cause(failure) instanceof ApiException)) {
             throw new CompletionException(failure);
         }
         return null;

@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedTopic;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +50,8 @@ final class MetadataBackups {
             return completedFuture(null);
         }
         changedMs = Objects.requireNonNullElse(changedMs, context.tier().elapsedMs());
-        if (image.features().formatVersion() >= 5 && image.backupId().equals(ZERO_UUID)) {
+        if (image.features().allows(FormatGate.STATE_BACKUPS)
+                && image.backupId().equals(ZERO_UUID)) {
             return context.controller().run(machine -> machine.backups().assignBackupId());
         }
         if (term != revision.term()) {

@@ -3,11 +3,11 @@ package io.flotilla.broker.clusterbackup;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.OffsetFolders;
@@ -77,7 +77,7 @@ final class OffsetBackups {
 
     /** Whether the store has the offsets of this moment. It compares them, because idle consumers commit the same ones again. */
     CompletableFuture<Boolean> isCaughtUp() {
-        return PartitionCalls.gather(changed(), coordinator -> read(coordinator)
+        return Futures.gather(changed(), coordinator -> read(coordinator)
                         .handleAsync(
                                 (offsets, failure) -> failure == null && isSaved(coordinator, offsets), context.loop()))
                 .thenApply(each -> !each.contains(false));

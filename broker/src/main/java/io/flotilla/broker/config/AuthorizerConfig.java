@@ -3,8 +3,8 @@ package io.flotilla.broker.config;
 import io.flotilla.broker.config.listeners.ListenerConfig;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
-import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.Principal;
+import io.flotilla.wire.format.FormatGate;
 import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -41,8 +41,9 @@ public final class AuthorizerConfig {
         if (!readsGroups(config)) {
             return "no listener with OAUTHBEARER has " + SaslProperties.GROUPS_CLAIM;
         }
-        return formatVersion < Groups.SINCE_FORMAT
-                ? "groups need flotilla.version " + Groups.SINCE_FORMAT + ", and the cluster is at " + formatVersion
+        return !FormatGate.PRINCIPAL_GROUPS.isOpenAt(formatVersion)
+                ? "groups need flotilla.version " + FormatGate.PRINCIPAL_GROUPS.since() + ", and the cluster is at "
+                        + formatVersion
                 : null;
     }
 

@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.security.AclRecords;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.AclFilter;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreateAclsResponse;
@@ -71,7 +72,7 @@ public final class AclChanges {
     }
 
     private void add(Acl acl, int requested) {
-        if (state.features.formatVersion() < 2) {
+        if (!state.features.allows(FormatGate.ACLS)) {
             throw new Refusal(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "ACLs need " + Feature.FORMAT.title() + " 2. Finish the upgrade of all brokers first");

@@ -3,11 +3,11 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.ClusterBrokerStateRecord;
@@ -73,11 +73,11 @@ final class BrokerStates {
 
     /** Refuses unless every broker can read the balancer's records. */
     static void requireFormat(MetadataState state) {
-        if (state.features.formatVersion() < BalanceState.FORMAT_VERSION) {
+        if (!state.features.allows(FormatGate.BALANCER)) {
             throw new Refusal(
                     ErrorCode.INVALID_REQUEST,
                     "This needs flotilla.version=%d, and the cluster is at %d; upgrade all brokers and raise the level first"
-                            .formatted(BalanceState.FORMAT_VERSION, state.features.formatVersion()));
+                            .formatted(FormatGate.BALANCER.since(), state.features.formatVersion()));
         }
     }
 

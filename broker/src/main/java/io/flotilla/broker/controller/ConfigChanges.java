@@ -24,6 +24,7 @@ import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
@@ -154,7 +155,8 @@ final class ConfigChanges {
                     GroupKeys.OF_FORMAT_4.stream()
                             .map(GroupKey::name)
                             .filter(after::containsKey)
-                            .forEach(name -> Refusal.unlessFormat(name, 4, state.features));
+                            .forEach(name ->
+                                    Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_4, state.features));
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> {
@@ -236,7 +238,7 @@ final class ConfigChanges {
         if (groupId.isEmpty()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "The group id must not be empty");
         }
-        if (state.features.formatVersion() < 3) {
+        if (!state.features.allows(FormatGate.GROUP_SETTINGS)) {
             throw new Refusal(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "Group configuration needs format version 3, and the cluster is at "

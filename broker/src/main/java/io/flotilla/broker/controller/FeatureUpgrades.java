@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.leaders.Liveness;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
@@ -85,7 +86,7 @@ final class FeatureUpgrades {
                 }
             }
             // Format version 1 has no record for levels, so writing one would silently end the way back.
-            if (!raised.isEmpty() && levels.with(raised).formatVersion() < 2) {
+            if (!raised.isEmpty() && !levels.with(raised).allows(FormatGate.FEATURE_LEVELS)) {
                 throw new Refusal(
                         ErrorCode.INVALID_UPDATE_VERSION,
                         "Other features need flotilla.version=2 or higher; raise it first, or in the same request.");

@@ -5,6 +5,7 @@ import io.flotilla.broker.coordinator.LoadingException;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ public final class MetadataLeader {
      */
     public <R> CompletableFuture<R> run(Function<ClusterController, Outcome<R>> command) {
         return host.submit(command).exceptionally(failure -> {
-            throw translated(failure instanceof CompletionException ? failure.getCause() : failure);
+            throw translated(Futures.cause(failure));
         });
     }
 

@@ -5,11 +5,11 @@ import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -89,7 +89,7 @@ public final class MetadataSnapshotter {
     }
 
     private static long delayAfter(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         if (cause instanceof NotLeaderException || cause instanceof LoadingException) {
             return POLL_MS;
         }

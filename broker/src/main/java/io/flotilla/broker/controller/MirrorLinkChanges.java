@@ -11,8 +11,8 @@ import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.MirroredAcls;
-import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -32,7 +32,7 @@ import org.pcollections.TreePSet;
 public final class MirrorLinkChanges {
     /** The refusal of a cluster whose format is too old. */
     public static final String NEEDS_UPGRADE = "Mirroring needs " + Feature.FORMAT.title() + " "
-            + Mirrors.FORMAT_VERSION + ". Finish the upgrade of all brokers first";
+            + FormatGate.MIRRORING.since() + ". Finish the upgrade of all brokers first";
 
     private static final int MAX_LINKS = 32;
 
@@ -88,7 +88,7 @@ public final class MirrorLinkChanges {
         AlterMirrorResponse.Builder response =
                 AlterMirrorResponse.builder().sourceClusterId(link == null ? null : link.sourceClusterId());
         try {
-            if (state.features.formatVersion() < Mirrors.FORMAT_VERSION) {
+            if (!state.features.allows(FormatGate.MIRRORING)) {
                 throw new Refusal(ErrorCode.UNSUPPORTED_VERSION, NEEDS_UPGRADE);
             }
             response.topics(change.get()).warnings(warnings);
@@ -205,7 +205,7 @@ public final class MirrorLinkChanges {
         return move(
                 topics,
                 MirrorStage.DRAINING,
-                allowSplitGroups && state.features.formatVersion() >= Mirrors.SPLIT_GROUPS_VERSION);
+                allowSplitGroups && state.features.allows(FormatGate.SPLIT_MIRROR_GROUPS));
     }
 
     private List<String> move(List<MirrorTopic> topics, MirrorStage stage, boolean allowSplitGroups) {

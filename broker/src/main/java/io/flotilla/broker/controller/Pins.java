@@ -1,9 +1,9 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.coordinator.MachineRecord;
-import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ClusterPinRecord;
 import java.util.List;
 import java.util.UUID;
@@ -21,7 +21,7 @@ final class Pins {
                 .filter(partition -> !state.balance.isPinned(topicId, partition))
                 .boxed()
                 .toList();
-        return partitions.isEmpty() || state.features.formatVersion() < BalanceState.FORMAT_VERSION
+        return partitions.isEmpty() || !state.features.allows(FormatGate.BALANCER)
                 ? List.of()
                 : List.of(RecordType.encode(new ClusterPinRecord(topicId, partitions, true)));
     }

@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.Counts;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
@@ -234,7 +235,7 @@ final class Reassignments {
         Assignment now = topic.assignments().get(partition);
         if (request.recoveryTerm() != 0) {
             if (request.recoveryTerm() > now.recoveryTerm()
-                    && state.features.formatVersion() >= Assignment.RECOVERY_FORMAT) {
+                    && state.features.allows(FormatGate.FORCED_RECOVERY_RECORDS)) {
                 records.add(
                         RecordType.encode(new ClusterRecoveryRecord(topic.id(), partition, request.recoveryTerm())));
             }

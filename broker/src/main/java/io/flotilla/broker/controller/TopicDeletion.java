@@ -21,6 +21,7 @@ import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
@@ -50,7 +51,8 @@ final class TopicDeletion {
         this.mayDeleteAll = permissions.hasOnCluster(Operation.DELETE);
         this.state = state;
         this.hasObjectStore = config.get(RemoteStorageProperties.ENABLE);
-        this.keepsObjects = state.features.formatVersion() >= 5 && layers.value(UploadProperties.DELETE_DELAY_MS) > 0;
+        this.keepsObjects = state.features.allows(FormatGate.DELAYED_OBJECT_DELETION)
+                && layers.value(UploadProperties.DELETE_DELAY_MS) > 0;
         this.enabled = config.get(BrokerProperties.DELETE_TOPICS);
     }
 
@@ -107,7 +109,8 @@ final class TopicDeletion {
     /** A topic that is not tiered now may have been a moment ago. */
     private boolean mayHaveObjects(TopicInfo topic) {
         String tiered = topic.configs().getOrDefault(TopicProperties.REMOTE_STORAGE.name(), "false");
-        return state.features.formatVersion() >= 3 && (hasObjectStore || Boolean.parseBoolean(tiered.trim()));
+        return state.features.allows(FormatGate.TIERED_STORAGE)
+                && (hasObjectStore || Boolean.parseBoolean(tiered.trim()));
     }
 
     private TopicInfo find(String name, UUID id) {

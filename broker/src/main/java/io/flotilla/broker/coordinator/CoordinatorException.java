@@ -1,5 +1,6 @@
 package io.flotilla.broker.coordinator;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletionException;
 
@@ -25,7 +26,7 @@ public final class CoordinatorException extends RuntimeException {
      * @throws CompletionException for any other failure
      */
     public static ErrorCode errorOf(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         if (cause instanceof CoordinatorException refusal) {
             return refusal.error;
         }

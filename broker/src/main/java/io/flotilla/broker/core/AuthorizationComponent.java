@@ -10,12 +10,12 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.request.Gatekeeper;
-import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.audit.AuditFile;
 import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.broker.security.audit.ChangeLog;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +61,7 @@ final class AuthorizationComponent implements Component {
                         AuthorizerConfig.superUsers(config),
                         config.get(AuthorizerProperties.ALLOW_UNPROTECTED),
                         this::acls,
-                        () -> metadata.image().features().formatVersion() >= Groups.SINCE_FORMAT)
+                        () -> metadata.image().features().allows(FormatGate.PRINCIPAL_GROUPS))
                 : null;
         this.gatekeeper = new Gatekeeper(authorizer, new ChangeLog(audit(), environment.clock()));
     }
@@ -107,7 +107,10 @@ final class AuthorizationComponent implements Component {
     public void metadataChanged(MetadataImage image) {
         int format = image.features().formatVersion();
         // Every new cluster passes through version 1, which has no ACLs.
-        if (!warnedOfGroups && format > 1 && format < Groups.SINCE_FORMAT && AuthorizerConfig.readsGroups(config)) {
+        if (!warnedOfGroups
+                && FormatGate.ACLS.isOpenAt(format)
+                && !FormatGate.PRINCIPAL_GROUPS.isOpenAt(format)
+                && AuthorizerConfig.readsGroups(config)) {
             warnedOfGroups = true;
             LOG.warn(
                     "ACLs for groups neither allow nor deny until the upgrade is finished: {}",

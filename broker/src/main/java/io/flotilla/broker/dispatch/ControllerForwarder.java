@@ -1,6 +1,7 @@
 package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.PeerException;
@@ -100,7 +101,7 @@ public final class ControllerForwarder {
         private void answeredHere(ApiMessage response, Throwable thrown) {
             if (thrown == null) {
                 result.complete(Reply.of(response));
-            } else if (Route.cause(thrown) instanceof ApiException e && e.error() == ErrorCode.NOT_CONTROLLER) {
+            } else if (Futures.cause(thrown) instanceof ApiException e && e.error() == ErrorCode.NOT_CONTROLLER) {
                 retry(e.getMessage());
             } else {
                 result.completeExceptionally(thrown);
@@ -109,7 +110,7 @@ public final class ControllerForwarder {
 
         private void answeredThere(ForwardResponse response, Throwable thrown) {
             if (thrown != null) {
-                notAnswered(Route.cause(thrown));
+                notAnswered(Futures.cause(thrown));
                 return;
             }
             ErrorCode error = ErrorCode.of(response.errorCode());

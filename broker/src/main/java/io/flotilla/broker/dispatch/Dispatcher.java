@@ -7,6 +7,7 @@ import io.flotilla.broker.dispatch.steering.Steering;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.quota.QuotaWindows;
@@ -159,6 +160,6 @@ public final class Dispatcher {
     /** Closes the connection if the request has no response that could carry the error. */
     static Reply failure(Route route, RequestContext context, ApiMessage request, Throwable thrown) {
         ApiMessage response = route.answerFailure(context, request, thrown);
-        return response == null ? new Reply.Close(Route.cause(thrown).getMessage()) : new Reply.Message(response);
+        return response == null ? new Reply.Close(Futures.cause(thrown).getMessage()) : new Reply.Message(response);
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
@@ -178,7 +179,7 @@ final class LargeRequests {
     }
 
     private static CompletableFuture<Reply> closeIfMalformed(Throwable failure) {
-        return Route.cause(failure) instanceof MalformedMessageException e
+        return Futures.cause(failure) instanceof MalformedMessageException e
                 ? CompletableFuture.completedFuture(new Reply.Close("it sent a malformed request: " + e.getMessage()))
                 : CompletableFuture.failedFuture(failure);
     }

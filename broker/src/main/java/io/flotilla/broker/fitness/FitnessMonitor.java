@@ -2,6 +2,7 @@ package io.flotilla.broker.fitness;
 
 import io.flotilla.broker.clock.ClusterClock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -37,8 +38,7 @@ public final class FitnessMonitor {
     }
 
     static <T> CompletableFuture<List<T>> concat(List<CompletableFuture<List<T>>> parts) {
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done ->
-                        parts.stream().flatMap(part -> part.join().stream()).toList());
+        return Futures.all(parts)
+                .thenApply(all -> all.stream().flatMap(List::stream).toList());
     }
 }

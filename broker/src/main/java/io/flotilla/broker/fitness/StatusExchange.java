@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
  * broker's word.
  */
 public final class StatusExchange implements Handler<BrokerStatusRequest, BrokerStatusResponse> {
-    /** The format version from which brokers poll and relay. */
-    public static final int FORMAT_VERSION = 6;
-
     private static final Logger LOG = LoggerFactory.getLogger(StatusExchange.class);
 
     private static final long TIMEOUT_MS = 2_000;

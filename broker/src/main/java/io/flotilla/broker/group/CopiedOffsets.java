@@ -14,7 +14,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
-import io.flotilla.broker.metadata.mirror.Mirrors;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import java.util.ArrayList;
@@ -99,7 +99,7 @@ final class CopiedOffsets {
     long handover(OffsetTable table, TopicPartition partition) {
         MetadataImage image = metadata.get();
         MirrorTopic mirror = image.mirrors().topic(partition.topicId());
-        if (mirror == null || image.features().formatVersion() < Mirrors.SPLIT_GROUPS_VERSION) {
+        if (mirror == null || !image.features().allows(FormatGate.SPLIT_MIRROR_GROUPS)) {
             return CommittedOffset.NO_HANDOVER;
         }
         CommittedOffset before = table.get(partition.topic(), partition.partition());
@@ -112,7 +112,7 @@ final class CopiedOffsets {
 
     /** Whether the group has made progress at the source that {@link #copy} no longer takes. */
     boolean isAhead(CopyGroupOffsetsRequest.Group source) {
-        if (metadata.get().features().formatVersion() < Mirrors.SPLIT_GROUPS_VERSION) {
+        if (!metadata.get().features().allows(FormatGate.SPLIT_MIRROR_GROUPS)) {
             return false;
         }
         String id = source.groupId();

@@ -14,6 +14,7 @@ import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.coordinator.TransactionalWrite;
 import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -163,9 +164,8 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
                 throw known;
             }));
         }
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(all ->
-                        parts.stream().flatMap(part -> part.join().stream()).toList());
+        return Futures.all(parts)
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
     }
 
     /**
@@ -249,7 +249,7 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
     }
 
     private RuntimeException translate(PartitionId partition, Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         if (cause instanceof NotLeaderException) {
             return notHere(partition);
         }

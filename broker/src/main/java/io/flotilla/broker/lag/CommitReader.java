@@ -1,6 +1,7 @@
 package io.flotilla.broker.lag;
 
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupActivity;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
@@ -9,7 +10,6 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.sharestate.ShareOffsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -89,8 +89,7 @@ public final class CommitReader {
         return groups.readAll(machine -> readMachine(machine, chosen)).thenCompose(all -> {
             List<String> shareGroups =
                     all.stream().flatMap(one -> one.shareGroups().stream()).toList();
-            return PartitionCalls.gather(
-                            shareGroups, group -> readShareGroup(group).exceptionally(failure -> List.of()))
+            return Futures.gather(shareGroups, group -> readShareGroup(group).exceptionally(failure -> List.of()))
                     .thenApply(shared -> Stream.concat(all.stream().map(Coordinated::commits), shared.stream())
                             .flatMap(List::stream)
                             .toList());

@@ -5,6 +5,7 @@ import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;
@@ -23,8 +24,6 @@ import java.util.concurrent.CompletableFuture;
 public final class LagProbe {
     /** Bounds the batches that a leader holds in memory for one request. */
     private static final int POSITIONS_PER_REQUEST = 64;
-
-    private static final int FIRST_FORMAT_VERSION = 3;
 
     private final ClusterView view;
     private final LeaderTable leaders;
@@ -78,7 +77,7 @@ public final class LagProbe {
 
     private SortedMap<Integer, List<Position>> byLeader(Set<Position> positions) {
         SortedMap<Integer, List<Position>> byLeader = new TreeMap<>();
-        if (view.image().features().formatVersion() < FIRST_FORMAT_VERSION) {
+        if (!view.image().features().allows(FormatGate.LAG_PROBES)) {
             return byLeader;
         }
         for (Position position : positions) {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.lag;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PartitionCalls;
@@ -51,7 +52,7 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
 
     @Override
     public CompletableFuture<MeasureLagResponse> handle(RequestContext context, MeasureLagRequest request) {
-        return PartitionCalls.gather(request.positions(), this::measure)
+        return Futures.gather(request.positions(), this::measure)
                 .thenApply(lags -> MeasureLagResponse.builder().lags(lags).build());
     }
 

@@ -14,6 +14,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.upkeep.Slices;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
+import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,7 +87,7 @@ public final class CatchUp {
         MetadataImage image = cluster.image();
         Inputs now = new Inputs(image, cluster.aliveBrokers(image), leaders.announcements(), replicas.groupChanges());
         // In format version 1 nobody announces that a replica has fallen behind.
-        if (now.equals(checked) && image.features().formatVersion() >= 2) {
+        if (now.equals(checked) && image.features().allows(FormatGate.IN_SYNC_REPORTS)) {
             return outOfSyncSinceNanos.keySet().stream().map(replicas::get).filter(Objects::nonNull);
         }
         checked = now;

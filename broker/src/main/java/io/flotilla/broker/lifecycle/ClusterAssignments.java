@@ -4,13 +4,13 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.membership.MoveSlots;
-import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.raft.host.ReadIndexCallback;
 import io.flotilla.raft.quorum.NodeSet;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AssignmentReachedRequest;
@@ -171,7 +171,7 @@ public final class ClusterAssignments implements Assignments {
 
     @Override
     public CompletableFuture<?> recovered(PartitionId partition, int term) {
-        if (metadata.image().features().formatVersion() < Assignment.RECOVERY_FORMAT) {
+        if (!metadata.image().features().allows(FormatGate.FORCED_RECOVERY_RECORDS)) {
             return CompletableFuture.completedFuture(null);
         }
         AssignmentReachedRequest request = AssignmentReachedRequest.builder()

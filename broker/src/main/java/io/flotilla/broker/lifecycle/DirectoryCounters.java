@@ -6,6 +6,7 @@ import io.flotilla.log.counter.DirectoryCounter;
 import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.ShortageException;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -123,7 +124,8 @@ public final class DirectoryCounters implements StampExchange {
             if (isDue
                     && hasPeers
                     && !saving.get()
-                    && directory.identity().formatVersion() >= DirectoryCounter.SINCE_FORMAT) {
+                    && FormatGate.DIRECTORY_COUNTERS.isOpenAt(
+                            directory.identity().formatVersion())) {
                 rounds = directory.flushRounds();
                 idlePeriod = period;
                 directory.counter().advance(run, metadataOffset);

@@ -3,6 +3,7 @@ package io.flotilla.broker.maintenance;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.PeerCopies;
@@ -23,7 +24,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -223,8 +223,8 @@ public final class Compaction {
     }
 
     private <T> T fail(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException || cause instanceof UncheckedIOException) {
+        Throwable cause = Futures.cause(failure);
+        while (cause instanceof UncheckedIOException) {
             cause = cause.getCause();
         }
         Throwable reason = cause;

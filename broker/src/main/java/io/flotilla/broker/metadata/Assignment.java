@@ -27,9 +27,6 @@ public record Assignment(
         Reached reached,
         Founding founding,
         int recoveryTerm) {
-    /** The first format version that records forced recoveries. */
-    public static final int RECOVERY_FORMAT = 6;
-
     /**
      * An assignment that was not pending: the partition's group consisted of its replicas.
      *

@@ -26,9 +26,6 @@ public record BalanceState(
         TreePMap<UUID, TreePSet<Integer>> pins,
         boolean requested,
         boolean copying) {
-    /** The format version from which on the balancer may write records. */
-    public static final int FORMAT_VERSION = 3;
-
     static final BalanceState INITIAL = new BalanceState(TreePMap.empty(), TreePMap.empty(), false, false);
 
     public BrokerState stateOf(int brokerId) {

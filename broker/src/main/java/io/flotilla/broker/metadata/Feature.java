@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public enum Feature {
     /**
      * The format of metadata records, peer messages, Raft entries and files. A release that adds any of these raises the highest
-     * level by one, and uses them only from that level on.
+     * level by one, and puts each behind a {@link io.flotilla.wire.format.FormatGate} of that level.
      */
     FORMAT("flotilla.version", 1, 6),
 

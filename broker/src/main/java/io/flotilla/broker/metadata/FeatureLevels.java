@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata;
 
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ClusterFeaturesRecord;
 import java.util.Arrays;
 import java.util.Map;
@@ -60,6 +61,11 @@ public record FeatureLevels(long epoch, SortedMap<Feature, Integer> finalized) {
     /** Returns the newest format of records, peer messages and files that every broker of the cluster reads. */
     public int formatVersion() {
         return level(Feature.FORMAT);
+    }
+
+    /** Returns whether every broker of the cluster understands what the gate guards. */
+    public boolean allows(FormatGate gate) {
+        return gate.isOpenAt(formatVersion());
     }
 
     /** Returns whether every feature is at the highest level of this release. */

@@ -1,6 +1,7 @@
 package io.flotilla.broker.remote;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
@@ -9,7 +10,6 @@ import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -124,11 +124,7 @@ final class Downloads {
                         done.complete(null);
                     } else {
                         loop.schedule(() -> pending.remove(key), RETRY_MS);
-                        fail(
-                                done,
-                                failure instanceof CompletionException && failure.getCause() != null
-                                        ? failure.getCause()
-                                        : failure);
+                        fail(done, Futures.cause(failure));
                     }
                 });
     }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Operation;
@@ -71,7 +72,8 @@ final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
             if (thrown == null) {
                 return answer(response, version);
             }
-            if (Route.cause(thrown) instanceof ApiException expected && expected.error() == ErrorCode.NOT_CONTROLLER) {
+            if (Futures.cause(thrown) instanceof ApiException expected
+                    && expected.error() == ErrorCode.NOT_CONTROLLER) {
                 throw expected;
             }
             return answer(route.answerFailure(client, request, thrown), version);

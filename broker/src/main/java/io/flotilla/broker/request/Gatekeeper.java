@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.acl.Permissions;
@@ -101,7 +102,7 @@ public final class Gatekeeper {
 
     private static <Q extends ApiMessage, R extends ApiMessage> R failure(
             Handler<Q, R> handler, RequestContext context, Q request, Throwable thrown) {
-        ErrorCode error = Route.cause(thrown) instanceof ApiException e ? e.error() : ErrorCode.UNKNOWN_SERVER_ERROR;
+        ErrorCode error = Futures.cause(thrown) instanceof ApiException e ? e.error() : ErrorCode.UNKNOWN_SERVER_ERROR;
         return handler.error(context, request, error, error.message());
     }
 }

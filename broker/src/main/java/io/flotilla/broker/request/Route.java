@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metrics.ApiMetrics;
 import io.flotilla.wire.frame.ApiKey;
@@ -7,7 +8,6 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +88,7 @@ public final class Route {
     /** The response to a request that failed: expected failures by their code, others with a trace in the log. */
     public ApiMessage answerFailure(RequestContext context, ApiMessage request, Throwable thrown) {
         metrics.failed();
-        Throwable failure = cause(thrown);
+        Throwable failure = Futures.cause(thrown);
         if (failure instanceof ApiException expected) {
             return handler.error(context, request, expected.error(), expected.getMessage());
         }
@@ -100,10 +100,5 @@ public final class Route {
         }
         return handler.error(
                 context, request, ErrorCode.UNKNOWN_SERVER_ERROR, ErrorCode.UNKNOWN_SERVER_ERROR.message());
-    }
-
-    /** What really happened, without the wrapping that chained futures add. */
-    public static Throwable cause(Throwable thrown) {
-        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
     }
 }

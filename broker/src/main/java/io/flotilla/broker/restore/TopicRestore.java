@@ -4,9 +4,9 @@ import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.Backups;
@@ -15,6 +15,7 @@ import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -132,7 +133,7 @@ public final class TopicRestore {
     private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic) {
         ClusterRestoreRecord restore = new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions());
         return create(topic, restore, true)
-                .thenCompose(valid -> PartitionCalls.gather(
+                .thenCompose(valid -> Futures.gather(
                         numbers(restore), partition -> store.run(objects -> adopt(objects, newId, partition))))
                 .thenCompose(
                         partitions -> create(topic, restore, request.dryRun()).thenApply(created -> partitions));
@@ -153,10 +154,10 @@ public final class TopicRestore {
         RestorePoints points = new RestorePoints(objects);
         Origin source = new Origin(request.clusterId(), request.topicId(), partition);
         RestorePoint base = request.beforeRecovery() ? points.findBeforeRecovery(source) : points.find(source);
-        if (base.isCopy() && image.features().formatVersion() < BackupMode.COPIES_FORMAT) {
+        if (base.isCopy() && !image.features().allows(FormatGate.UNTIERED_BACKUPS)) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
-                    "Restoring an untiered topic needs format version " + BackupMode.COPIES_FORMAT
+                    "Restoring an untiered topic needs format version " + FormatGate.UNTIERED_BACKUPS.since()
                             + ", and the cluster is at " + image.features().formatVersion());
         }
         if (!request.dryRun()) {
@@ -167,7 +168,7 @@ public final class TopicRestore {
 
     /** The partitions as an earlier request restored them. */
     private CompletableFuture<List<Partition>> describe(ClusterRestoreRecord earlier) {
-        return PartitionCalls.gather(
+        return Futures.gather(
                 numbers(earlier),
                 partition -> store.run(objects -> summary(new RestorePoints(objects)
                         .restored(new Origin(image.clusterId(), earlier.topicId(), partition)))));

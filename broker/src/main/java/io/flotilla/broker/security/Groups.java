@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class Groups {
     public static final Groups NONE = of(List.of());
 
-    /** Groups count from this format version on. An older metadata leader would miss their denials in forwarded requests. */
-    public static final int SINCE_FORMAT = 5;
-
     private final Set<Principal> principals;
 
     private Groups(Set<Principal> principals) {

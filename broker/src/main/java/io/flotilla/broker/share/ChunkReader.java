@@ -1,5 +1,6 @@
 package io.flotilla.broker.share;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.model.ReadResult;

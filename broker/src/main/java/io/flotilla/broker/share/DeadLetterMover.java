@@ -1,6 +1,7 @@
 package io.flotilla.broker.share;
 
 import io.flotilla.broker.config.GroupConfig.Delivery;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.share.Status.State;
 import io.flotilla.broker.share.deadletter.DeadLetter;

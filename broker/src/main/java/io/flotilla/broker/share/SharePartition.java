@@ -3,6 +3,7 @@ package io.flotilla.broker.share;
 import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Waiters;
 import io.flotilla.broker.sharestate.ShareKey;

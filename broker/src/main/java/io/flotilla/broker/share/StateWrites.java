@@ -2,6 +2,7 @@ package io.flotilla.broker.share;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.sharestate.ShareStateStore;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;

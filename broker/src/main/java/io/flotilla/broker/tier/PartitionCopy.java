@@ -8,6 +8,7 @@ import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +103,8 @@ final class PartitionCopy {
     /** Sets aside a saved generation with records that the log has lost, so that a new one can start. */
     CompletableFuture<Void> supersede() {
         SavedGeneration old = saved;
-        if (formatVersion.getAsInt() < Generations.SUPERSEDED_FORMAT || old.lastUploadTerm() >= leader.term()) {
+        if (!FormatGate.SUPERSEDED_GENERATIONS.isOpenAt(formatVersion.getAsInt())
+                || old.lastUploadTerm() >= leader.term()) {
             throw diverged();
         }
         return call(objects -> {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.tier;
 
 import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.generation.Slots;
@@ -8,7 +9,6 @@ import io.flotilla.log.remote.Manifest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -181,8 +181,8 @@ final class TieredPartition {
             TierSettings settings = services.settings();
             turn.backoffMs = Math.min(Math.max(2 * turn.backoffMs, settings.pollMs()), settings.maxBackoffMs());
             turn.notBeforeMs = services.elapsedMs() + turn.backoffMs;
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            turn.problem = cause == null ? null : cause.getMessage();
+            Throwable cause = Futures.cause(failure);
+            turn.problem = cause.getMessage();
             services.logThrottle()
                     .log(
                             LOG.atWarn(),

@@ -1,6 +1,7 @@
 package io.flotilla.broker.tier;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
@@ -79,9 +80,7 @@ public final class TieredPartitions {
                 .map(partition -> CompletableFuture.supplyAsync(
                         partition::status, partition.leader().replica().loop()))
                 .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        nothing -> asked.stream().map(CompletableFuture::join).toList());
+        return Futures.all(asked);
     }
 
     private void poll() {

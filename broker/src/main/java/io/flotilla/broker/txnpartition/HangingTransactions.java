@@ -1,6 +1,7 @@
 package io.flotilla.broker.txnpartition;
 
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -73,7 +74,7 @@ public final class HangingTransactions {
                 found.add(CompletableFuture.supplyAsync(() -> suspects(replica, image, minAgeMs), replica.loop()));
             }
         }
-        return all(found)
+        return Futures.all(found)
                 .thenCompose(lists -> ask(lists.stream().flatMap(List::stream).toList()));
     }
 
@@ -115,7 +116,7 @@ public final class HangingTransactions {
                         .exceptionally(
                                 failure -> TransactionOutcomesResponse.builder().build()))
                 .toList();
-        return all(answers).thenAccept(responses -> {
+        return Futures.all(answers).thenAccept(responses -> {
             TransactionOutcomesResponse merged = TransactionCoordinators.merge(responses, suspects.size());
             boolean allAnswered = merged.partitions().size() == topic.partitions();
             for (int i = 0; i < suspects.size(); i++) {
@@ -155,10 +156,5 @@ public final class HangingTransactions {
                         commit ? "its coordinator had committed it" : "no coordinator has a commit for it");
             }
         });
-    }
-
-    private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.broker.validation;
 
 import io.flotilla.broker.config.SchemaValidation;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
@@ -16,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -133,8 +133,7 @@ public final class CheckedAppends {
 
     private void judged(Queue<Waiting> queue, @Nullable BatchCheck verdict, @Nullable Throwable failure) {
         if (failure != null) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = Futures.cause(failure);
             // The producer retries the first, so the others must not be stored before it.
             while (!queue.isEmpty()) {
                 postponed.increment();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.dispatch.Dispatcher;
 import io.flotilla.broker.dispatch.RequestLimits;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.security.Principal;
@@ -71,7 +72,7 @@ class GatekeeperTest {
     void aLeaderWithoutAclsHasTheForwarderRetry() {
         acls = null;
         assertThat(forward(ALICE.toString())
-                        .handle((response, thrown) -> ((ApiException) Route.cause(thrown)).error())
+                        .handle((response, thrown) -> ((ApiException) Futures.cause(thrown)).error())
                         .join())
                 .isEqualTo(ErrorCode.NOT_CONTROLLER);
     }

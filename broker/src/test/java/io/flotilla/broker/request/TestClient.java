@@ -6,6 +6,7 @@ import io.flotilla.broker.api.data.NearestReplica;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -175,7 +176,7 @@ public final class TestClient {
                 fetchMemory);
         Q request = (Q) handler.api().readRequest(body, version);
         return handler.attempt(context, request)
-                .exceptionallyCompose(thrown -> Route.cause(thrown) instanceof ApiException expected
+                .exceptionallyCompose(thrown -> Futures.cause(thrown) instanceof ApiException expected
                         ? CompletableFuture.completedFuture(
                                 handler.error(context, request, expected.error(), expected.getMessage()))
                         : CompletableFuture.failedFuture(thrown));

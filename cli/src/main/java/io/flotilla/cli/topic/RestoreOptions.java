@@ -1,6 +1,5 @@
 package io.flotilla.cli.topic;
 
-import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.ProgressLine;
@@ -8,6 +7,7 @@ import io.flotilla.cli.output.Terminal;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.restore.Restore;
 import io.flotilla.client.restore.SavedTopics;
+import io.flotilla.wire.format.FormatGate;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.function.BiFunction;
@@ -72,9 +72,9 @@ public final class RestoreOptions {
         try (KafkaClient client = connect.get();
                 ProgressLine line = new ProgressLine(err, Terminal.shows("stderr"))) {
             SavedTopics saved = SavedTopics.read(client);
-            if (beforeRecovery && saved.formatVersion() < Generations.SUPERSEDED_FORMAT) {
-                throw new CommandException(
-                        "--before-recovery needs a cluster at format version " + Generations.SUPERSEDED_FORMAT);
+            if (beforeRecovery && !FormatGate.SUPERSEDED_GENERATIONS.isOpenAt(saved.formatVersion())) {
+                throw new CommandException("--before-recovery needs a cluster at format version "
+                        + FormatGate.SUPERSEDED_GENERATIONS.since());
             }
             saved.problems().forEach(problem -> line.note("warning: " + problem));
             long start = System.nanoTime();

@@ -3,6 +3,7 @@ package io.flotilla.client.admin;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.ExplainAccessRequest;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** Asks a broker who the client is, and how it would decide on a right. Failures are {@link ClientException}s. For one thread. */
 @NullMarked
 public final class AccessExplainer {
-    /** Brokers that support this format version know ExplainAccess. Others would close the connection. */
-    private static final int FIRST_FORMAT = 5;
-
     private final KafkaClient client;
     private @Nullable ExplainAccessResponse self;
 
@@ -74,8 +72,8 @@ public final class AccessExplainer {
                 .clientSoftwareVersion("1")
                 .build();
         if (client.call(request, ApiVersionsResponse.class).supportedFeatures().stream()
-                .noneMatch(
-                        feature -> feature.name().equals("flotilla.version") && feature.maxVersion() >= FIRST_FORMAT)) {
+                .noneMatch(feature -> feature.name().equals("flotilla.version")
+                        && FormatGate.EXPLAIN_ACCESS.isOpenAt(feature.maxVersion()))) {
             throw ClientException.fatal("this broker cannot explain access: that needs a Flotilla newer than 0.3.0");
         }
     }

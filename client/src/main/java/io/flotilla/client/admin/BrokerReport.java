@@ -7,6 +7,7 @@ import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.tables.IcebergTable;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
@@ -34,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 /** One broker's answers to the health check. Parts that its release lacks are empty. */
 @NullMarked
 final class BrokerReport {
-    /** Brokers that support this format version answer DescribeBrokerStatus; older ones would log a warning. */
-    private static final int FIRST_WITH_STATUS = 6;
-
     final DescribeReplicasResponse replicas;
     final DescribeBrokerStatusResponse status;
     final List<Disk> disks;
@@ -55,7 +53,7 @@ final class BrokerReport {
     BrokerReport(KafkaClient client, BrokerProbe probe, boolean brief) {
         this.probe = probe;
         replicas = ReplicaReports.describe(client, probe, new DescribeReplicasRequest(null, brief));
-        Optional<DescribeBrokerStatusResponse> reported = probe.supportsFormat(FIRST_WITH_STATUS)
+        Optional<DescribeBrokerStatusResponse> reported = probe.supportsFormat(FormatGate.BROKER_STATUS.since())
                 ? ask(DescribeBrokerStatusRequest.builder().build(), DescribeBrokerStatusResponse.class)
                 : Optional.empty();
         status = reported.filter(response -> response.errorCode() == ErrorCode.NONE.code())

@@ -2,6 +2,7 @@ package io.flotilla.client.connection;
 
 import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.Frames;
@@ -44,9 +45,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class BrokerConnection implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MS = 3_000;
-
-    /** Brokers that support this format version answer AddressTicket; older ones would close the connection. */
-    private static final int FIRST_WITH_TICKETS = 4;
 
     /** What an HTTP server's response starts with, read as the length of a frame. */
     private static final int HTTP = 0x48545450;
@@ -168,7 +166,7 @@ public final class BrokerConnection implements AutoCloseable {
 
     /** Comes before the login, so that the broker records a failed one with the relayed address too. */
     private void relay(Relay relay, int timeoutMs) {
-        if (!supportsFormat(FIRST_WITH_TICKETS)) {
+        if (!supportsFormat(FormatGate.ADDRESS_TICKETS.since())) {
             if (relay.allowsOlderBrokers()) {
                 return;
             }

@@ -4,6 +4,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /** Changes and describes mirror links. Methods throw {@link ClientException} when they fail. For one thread. */
 public final class Mirrors {
     private static final String FORMAT_FEATURE = "flotilla.version";
-    private static final int FIRST_FORMAT = 4;
     private static final DescribeMirrorsRequest ALL_LINKS = new DescribeMirrorsRequest(null);
 
     private final KafkaClient client;
@@ -182,15 +182,17 @@ public final class Mirrors {
 
     static Optional<String> obstacle(ApiVersionsResponse broker) {
         if (broker.supportedFeatures().stream()
-                .noneMatch(feature -> feature.name().equals(FORMAT_FEATURE) && feature.maxVersion() >= FIRST_FORMAT)) {
+                .noneMatch(feature ->
+                        feature.name().equals(FORMAT_FEATURE) && FormatGate.MIRRORING.isOpenAt(feature.maxVersion()))) {
             return Optional.of("this broker cannot mirror: it is not Flotilla 0.3.0 or newer."
                     + " Connect to the cluster that gets the copy, or upgrade it; see docs/operate/upgrades.md");
         }
         return broker.finalizedFeatures().stream()
-                .filter(feature -> feature.name().equals(FORMAT_FEATURE) && feature.maxVersionLevel() < FIRST_FORMAT)
+                .filter(feature -> feature.name().equals(FORMAT_FEATURE)
+                        && !FormatGate.MIRRORING.isOpenAt(feature.maxVersionLevel()))
                 .findFirst()
                 .map(feature -> "mirroring needs %s %d, but the cluster is at %d."
-                                .formatted(FORMAT_FEATURE, FIRST_FORMAT, feature.maxVersionLevel())
+                                .formatted(FORMAT_FEATURE, FormatGate.MIRRORING.since(), feature.maxVersionLevel())
                         + " Upgrade every broker and raise the level; see docs/operate/upgrades.md");
     }
 }

@@ -6,6 +6,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.MetadataResponse;
@@ -89,7 +90,7 @@ public final class Restore {
         }
         Optional<Topic> topic =
                 saved.topicsOf(source).stream().filter(SavedTopics::isSchemas).findFirst();
-        if (topic.isEmpty() && saved.formatVersion() < 5) {
+        if (topic.isEmpty() && !FormatGate.STATE_BACKUPS.isOpenAt(saved.formatVersion())) {
             return Optional.empty();
         }
         try {

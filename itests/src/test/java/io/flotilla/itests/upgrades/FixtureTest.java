@@ -3,7 +3,6 @@ package io.flotilla.itests.upgrades;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
@@ -17,6 +16,7 @@ import io.flotilla.log.inspect.Verifier;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Losses;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +89,7 @@ final class FixtureTest {
             if (formatVersion >= MirrorFixture.SINCE_FORMAT) {
                 mirrors.assertStored(cluster.data(1));
             }
-            if (formatVersion >= Mirrors.SPLIT_GROUPS_VERSION) {
+            if (FormatGate.SPLIT_MIRROR_GROUPS.isOpenAt(formatVersion)) {
                 MirrorFixture.assertSplitGroupsStored(cluster.data(1));
             }
             List<Problem> problems = new ArrayList<>();

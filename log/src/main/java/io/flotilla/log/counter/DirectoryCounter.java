@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Changes stay in memory until {@link #save}. Only the methods that throw {@link IOException} block.
  */
 public final class DirectoryCounter {
-    /** The format version from which counters advance. */
-    public static final int SINCE_FORMAT = 6;
-
     /** The file's name in the log directory. */
     public static final String FILE = ".counter";
 

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class AbortIndex {
-    /** The format version from which a log may have files. Below it, all aborted transactions stay in the heap. */
-    public static final int SINCE_FORMAT = 4;
-
     /** The most entries that one write takes. */
     public static final int MAX_APPEND = 1 << 16;
 

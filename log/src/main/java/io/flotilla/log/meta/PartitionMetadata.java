@@ -25,9 +25,6 @@ public final class PartitionMetadata {
     /** Name of the file. */
     public static final String FILE = "partition.metadata";
 
-    /** The first format version whose brokers read the {@link #configuration}. */
-    public static final int CONFIGURATION_SINCE_FORMAT = 5;
-
     private static final String ID_CRC = "id_crc";
     private static final String CONFIGURATION = "configuration";
     private static final String CONFIGURATION_CRC = "configuration_crc";

@@ -13,6 +13,7 @@ import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -31,7 +32,7 @@ final class AbortRecovery {
     AbortRecovery(FileSystem files, Path directory, int formatVersion) {
         this.files = files;
         this.directory = directory;
-        this.mayWrite = formatVersion >= AbortIndex.SINCE_FORMAT;
+        this.mayWrite = FormatGate.ABORT_INDEX_FILES.isOpenAt(formatVersion);
     }
 
     /** Whether a replay should pause for {@link #write}. One segment can hold more aborted transactions than the heap. */

@@ -2,13 +2,13 @@ package io.flotilla.log.recovery;
 
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.index.AbortIndex;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.RollRule;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -52,7 +52,7 @@ public final class LogBuilder implements Closeable {
         this.state = new LogState(first);
         this.directory = logFiles.beginCreate(first.endOffset(), Set.of());
         this.indexes = new IndexRecovery(files, directory, config.indexIntervalBytes());
-        this.aborts = new AbortRecovery(files, directory, AbortIndex.SINCE_FORMAT);
+        this.aborts = new AbortRecovery(files, directory, FormatGate.ABORT_INDEX_FILES.since());
         this.file = openActive();
     }
 

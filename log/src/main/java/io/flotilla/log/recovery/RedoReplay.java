@@ -10,6 +10,7 @@ import io.flotilla.log.model.GroupId;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ public final class RedoReplay {
                 logs,
                 RedoLap.read(files, RedoJournal.file(path, 0), owner.directoryId()),
                 RedoLap.read(files, RedoJournal.file(path, 1), owner.directoryId()),
-                owner.formatVersion() >= RedoJournal.REQUIRED_SINCE_FORMAT);
+                FormatGate.REQUIRED_REDO_JOURNAL.isOpenAt(owner.formatVersion()));
     }
 
     /**

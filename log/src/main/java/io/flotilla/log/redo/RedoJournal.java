@@ -38,9 +38,6 @@ public final class RedoJournal {
     /** How much of the disk a journal takes unless something else is said, in bytes. */
     public static final long DEFAULT_BYTES = 64L << 20;
 
-    /** From this format version on, both files exist, begin with a frame, and go on after the newest lap's last frame. */
-    public static final int REQUIRED_SINCE_FORMAT = 6;
-
     private static final int LAPS = 2;
     /** A start reads a whole file into memory. With some room for barriers, which are written also to a full one. */
     private static final long MOST_LAP_BYTES = SmallFiles.MOST_BYTES / 2;

@@ -5,6 +5,7 @@ import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.TornTail;
 import io.flotilla.log.model.GroupId;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -245,12 +246,12 @@ public final class RedoLap {
         return ambiguous;
     }
 
-    /** Whether the file is missing or has no frame; see {@link RedoJournal#REQUIRED_SINCE_FORMAT}. */
+    /** Whether the file is missing or has no frame; see {@link FormatGate#REQUIRED_REDO_JOURNAL}. */
     public boolean isBlank() {
         return lap == NONE && !isHead(0);
     }
 
-    /** Whether the file ends with or within the lap's frames; see {@link RedoJournal#REQUIRED_SINCE_FORMAT}. */
+    /** Whether the file ends with or within the lap's frames; see {@link FormatGate#REQUIRED_REDO_JOURNAL}. */
     public boolean isTruncated() {
         return truncated;
     }

@@ -10,6 +10,7 @@ import io.flotilla.log.meta.Ids;
 import io.flotilla.log.meta.PartitionMetadata;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.PurgeMarks;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -236,7 +237,7 @@ public final class LogFiles {
      */
     public void buildEmpty(byte[] configuration, Set<LogFlag> flags, int formatVersion) throws IOException {
         Path built = beginCreate(0, flags);
-        if (formatVersion >= PartitionMetadata.CONFIGURATION_SINCE_FORMAT) {
+        if (FormatGate.PARTITION_METADATA_CONFIGURATION.isOpenAt(formatVersion)) {
             new PartitionMetadata(id, configuration).write(files, built);
         } else {
             writeWithSnapshot(built, 0, Snapshots.empty(configuration).encode());

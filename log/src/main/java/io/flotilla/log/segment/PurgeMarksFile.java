@@ -16,9 +16,6 @@ public final class PurgeMarksFile {
     /** The file's name in the log's directory. */
     public static final String NAME = "purge.marks";
 
-    /** The first format version that has the file. */
-    public static final int FORMAT_VERSION = 4;
-
     private static final int MARKS_BYTES = 2 * Long.BYTES;
     private static final int FILE_BYTES = MARKS_BYTES + Integer.BYTES;
 

@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.registry.state.RegistryException.Code;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AppendStateLogRequest;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** The topic {@code _schemas} of this broker's cluster. */
 public final class ClusterTopic implements Topic {
-    private static final int FORMAT_VERSION = 4;
     private static final int MAX_BATCH_BYTES = 8 << 20;
 
     /** A leader that hangs has a successor by then. */
@@ -48,10 +48,11 @@ public final class ClusterTopic implements Topic {
     }
 
     private Optional<Location> locate(MetadataImage image) {
-        if (image.features().formatVersion() < FORMAT_VERSION) {
-            throw Code.UNAVAILABLE.because("The schema registry needs flotilla.version " + FORMAT_VERSION
-                    + ", and the cluster is at " + image.features().formatVersion()
-                    + ". Start or upgrade every broker, and raise the feature levels.");
+        if (!image.features().allows(FormatGate.SCHEMA_REGISTRY)) {
+            throw Code.UNAVAILABLE.because(
+                    "The schema registry needs flotilla.version " + FormatGate.SCHEMA_REGISTRY.since()
+                            + ", and the cluster is at " + image.features().formatVersion()
+                            + ". Start or upgrade every broker, and raise the feature levels.");
         }
         TopicInfo topic = image.topic(TopicNames.SCHEMAS);
         if (topic == null) {
@@ -71,7 +72,7 @@ public final class ClusterTopic implements Topic {
         boolean mirrored = mirror != null && mirror.stage() != MirrorStage.PROMOTED;
         boolean restored = !mirrored
                 && image.restoreOf(topic.id()) != null
-                && image.features().formatVersion() >= 5;
+                && image.features().allows(FormatGate.STATE_BACKUPS);
         return Optional.of(new Location(topic.id(), leader, mirrored, restored));
     }
 

@@ -17,6 +17,7 @@ import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.Schema;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
+import io.flotilla.wire.format.FormatGate;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
@@ -77,7 +78,7 @@ public final class ParsedSchemas {
 
     /** Whether every broker parses editions, and compares Avro schemas in the form {@link Form#RESOLVED}. */
     boolean hasFormat5() {
-        return formatVersion.getAsInt() >= 5;
+        return FormatGate.SCHEMA_EXTENSIONS.isOpenAt(formatVersion.getAsInt());
     }
 
     /**

@@ -2,7 +2,7 @@ package io.flotilla.registry.state;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.concurrent.CompletionException;
+import io.flotilla.broker.env.Futures;
 import org.jspecify.annotations.Nullable;
 
 /** A refusal, with the REST API's error code. The message is for the client. Carries no stack trace. */
@@ -80,7 +80,6 @@ public final class RegistryException extends RuntimeException {
 
     /** Returns the refusal with which a future failed; null if it failed otherwise. */
     public static @Nullable RegistryException in(@Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof RegistryException refusal ? refusal : null;
+        return failure != null && Futures.cause(failure) instanceof RegistryException refusal ? refusal : null;
     }
 }

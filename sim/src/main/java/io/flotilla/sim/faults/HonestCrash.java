@@ -11,6 +11,7 @@ import io.flotilla.log.recovery.RedoReplay;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.record.BatchCursor;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -91,7 +92,7 @@ final class HonestCrash {
     private boolean lacksLastRedoFrames() throws IOException {
         MetaProperties owner = MetaProperties.read(intact, directory).orElseThrow();
         if (changedAt == 0 || after.length < before.length) {
-            return owner.formatVersion() < RedoJournal.REQUIRED_SINCE_FORMAT;
+            return !FormatGate.REQUIRED_REDO_JOURNAL.isOpenAt(owner.formatVersion());
         }
         int frames = RedoLap.read(before, owner.directoryId()).frames();
         int framesBeforeDamage = RedoLap.read(Arrays.copyOf(before, changedAt), owner.directoryId())

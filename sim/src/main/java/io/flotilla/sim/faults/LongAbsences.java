@@ -4,13 +4,13 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
-import io.flotilla.log.segment.PurgeMarksFile;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.workloads.AdminWorkload;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimWorld;
+import io.flotilla.wire.format.FormatGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -95,7 +95,8 @@ final class LongAbsences {
                 .replicas()
                 .directories()
                 .working()
-                .allMatch(directory -> directory.identity().formatVersion() >= PurgeMarksFile.FORMAT_VERSION));
+                .allMatch(directory -> FormatGate.PURGE_MARKS_FILE.isOpenAt(
+                        directory.identity().formatVersion())));
     }
 
     private static List<Move> moves(SimBroker broker, int minReplicas) {

@@ -10,6 +10,7 @@ import io.flotilla.raft.core.Role;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimWorld;
+import io.flotilla.wire.format.FormatGate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -151,7 +152,7 @@ public final class MetadataOracle {
         for (SimBroker observer : running()) {
             ClusterView view = observer.broker().view();
             if (observer.process().isHalted()
-                    || view.image().features().formatVersion() < 2
+                    || !view.image().features().allows(FormatGate.IN_SYNC_REPORTS)
                     || brokers.stream().anyMatch(other -> view.isAlive(other.id()) != other.isRunning())) {
                 return false;
             }

@@ -1,11 +1,11 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -54,7 +54,7 @@ public final class AlterReplicaLogDirsHandler
     @Override
     public CompletableFuture<AlterReplicaLogDirsResponse> handle(
             RequestContext context, AlterReplicaLogDirsRequest request) {
-        return PartitionCalls.gather(asked(request), this::move).thenApply(AlterReplicaLogDirsHandler::response);
+        return Futures.gather(asked(request), this::move).thenApply(AlterReplicaLogDirsHandler::response);
     }
 
     @Override

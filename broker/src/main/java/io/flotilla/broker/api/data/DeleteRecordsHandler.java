@@ -3,6 +3,7 @@ package io.flotilla.broker.api.data;
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.PartitionCalls;
@@ -51,9 +52,9 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
     public CompletableFuture<DeleteRecordsResponse> handle(RequestContext context, DeleteRecordsRequest request) {
         MetadataImage image = partitions.image();
         long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
-        return PartitionCalls.gather(withoutRepeats(request), topic -> {
+        return Futures.gather(withoutRepeats(request), topic -> {
                     TopicInfo info = image.topic(topic.name());
-                    return PartitionCalls.gather(topic.partitions(), asked -> delete(info, asked, deadlineNanos))
+                    return Futures.gather(topic.partitions(), asked -> delete(info, asked, deadlineNanos))
                             .thenApply(answers -> new DeleteRecordsResponse.Topic(topic.name(), answers));
                 })
                 .thenApply(DeleteRecordsHandler::response);

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
@@ -40,10 +41,10 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
             RequestContext context, DescribeProducersRequest request) {
         Repeats repeats = new Repeats();
         MetadataImage image = partitions.image();
-        return PartitionCalls.gather(request.topics(), topic -> {
+        return Futures.gather(request.topics(), topic -> {
                     TopicInfo info = image.topic(topic.name());
                     String problem = TopicNames.problem(topic.name());
-                    return PartitionCalls.gather(
+                    return Futures.gather(
                                     repeats.within(topic.name()).limit(topic.partitionIndexes(), index -> index),
                                     partition -> problem == null
                                             ? describe(info, partition)

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.PartitionCalls;
@@ -21,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * ListOffsets (2), versions 1 to 11: offsets by time, exact to the record, or by what they mean. Only a leader that has
@@ -70,7 +70,7 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
             }
         }));
         MetadataImage image = partitions.image();
-        return PartitionCalls.gather(request.topics(), topic -> PartitionCalls.gather(topic.partitions(), partition -> {
+        return Futures.gather(request.topics(), topic -> Futures.gather(topic.partitions(), partition -> {
                             Key key = new Key(topic.name(), partition.partitionIndex());
                             return twice.contains(key)
                                     ? failed(partition, ErrorCode.INVALID_REQUEST)
@@ -132,7 +132,7 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
     }
 
     private static ErrorCode reported(Replica replica, Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Futures.cause(failure);
         if (cause instanceof DamagedLogException damaged) {
             replica.damaged(damaged.damage());
         }

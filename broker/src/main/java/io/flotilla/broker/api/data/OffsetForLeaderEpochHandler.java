@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.PartitionCalls;
@@ -39,9 +40,9 @@ public final class OffsetForLeaderEpochHandler
     public CompletableFuture<OffsetForLeaderEpochResponse> handle(
             RequestContext context, OffsetForLeaderEpochRequest request) {
         MetadataImage image = partitions.image();
-        return PartitionCalls.gather(request.topics(), topic -> {
+        return Futures.gather(request.topics(), topic -> {
                     TopicInfo info = image.topic(topic.topic());
-                    return PartitionCalls.gather(topic.partitions(), partition -> answer(info, partition))
+                    return Futures.gather(topic.partitions(), partition -> answer(info, partition))
                             .thenApply(answers -> new OffsetForLeaderEpochResponse.Topic(topic.topic(), answers));
                 })
                 .thenApply(OffsetForLeaderEpochHandler::response);

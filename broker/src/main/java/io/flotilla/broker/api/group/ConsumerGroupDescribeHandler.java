@@ -1,15 +1,14 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.consumer.ConsumerGroups;
 import io.flotilla.broker.metadata.MetadataCache;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.request.Route;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
@@ -50,7 +49,7 @@ public final class ConsumerGroupDescribeHandler
         if (!ConsumerGroupHeartbeatHandler.isEnabled(metadata)) {
             return CompletableFuture.failedFuture(ConsumerGroupHeartbeatHandler.disabled(metadata));
         }
-        return PartitionCalls.gatherInSlices(
+        return Futures.gatherInSlices(
                         context.loop(),
                         Repeats.limit(request.groupIds()),
                         id -> describe(id, context.permissions(), request.includeAuthorizedOperations()))
@@ -67,7 +66,7 @@ public final class ConsumerGroupDescribeHandler
                 .exceptionally(failure -> failed(
                         groupId,
                         CoordinatorException.errorOf(failure),
-                        Route.cause(failure).getMessage()));
+                        Futures.cause(failure).getMessage()));
     }
 
     private static Group authorized(Group group, Permissions permissions, boolean withOperations) {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.request.Access;
@@ -48,8 +49,7 @@ public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRe
                         result -> result,
                         error -> new Result(group.groupId(), error, false)))
                 .toList();
-        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-                .thenApply(all -> results.stream().map(CompletableFuture::join).toList())
+        return Futures.all(results)
                 .thenApply(all -> new CopyGroupOffsetsResponse(
                         ErrorCode.NONE.code(),
                         all.stream().map(result -> result.error().code()).toList(),

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -30,7 +30,7 @@ public final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest, D
 
     @Override
     public CompletableFuture<DeleteGroupsResponse> handle(RequestContext context, DeleteGroupsRequest request) {
-        return PartitionCalls.gatherInSlices(
+        return Futures.gatherInSlices(
                         context.loop(),
                         request.groupsNames().stream().distinct().toList(),
                         id -> GroupCalls.part(

@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupDescription;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
@@ -33,7 +33,7 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
 
     @Override
     public CompletableFuture<DescribeGroupsResponse> handle(RequestContext context, DescribeGroupsRequest request) {
-        return PartitionCalls.gatherInSlices(
+        return Futures.gatherInSlices(
                         context.loop(),
                         Repeats.limit(request.groups()),
                         id -> GroupCalls.part(

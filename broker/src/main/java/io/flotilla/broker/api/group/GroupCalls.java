@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.request.ApiException;
-import io.flotilla.broker.request.Route;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -36,7 +36,7 @@ final class GroupCalls {
     }
 
     private static RuntimeException expected(Throwable thrown) {
-        Throwable cause = Route.cause(thrown);
+        Throwable cause = Futures.cause(thrown);
         if (cause instanceof CoordinatorException refusal) {
             return new ApiException(refusal.error(), refusal.getMessage());
         }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.api.data.Partitions;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.offsets.CommittedOffset;
@@ -8,7 +9,6 @@ import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
@@ -61,7 +61,7 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         boolean byId = context.apiVersion() >= TOPIC_IDS_SINCE;
         MetadataImage image = metadata.image();
         List<OffsetFetchRequest.Group> asked = limitRepeats(groups(context, request), byId);
-        return PartitionCalls.gatherInSlices(
+        return Futures.gatherInSlices(
                         context.loop(),
                         asked,
                         group -> fetchAllowed(context.permissions(), group, image, byId, request.requireStable()))

@@ -1,6 +1,6 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.replica.PartitionCalls;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
@@ -34,7 +34,7 @@ public final class StreamsGroupDescribeHandler
     @Override
     public CompletableFuture<StreamsGroupDescribeResponse> handle(
             RequestContext context, StreamsGroupDescribeRequest request) {
-        return PartitionCalls.gatherInSlices(
+        return Futures.gatherInSlices(
                         context.loop(),
                         Repeats.limit(request.groupIds()),
                         id -> describe(context.permissions(), id, request))

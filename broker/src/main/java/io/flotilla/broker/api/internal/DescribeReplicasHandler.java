@@ -2,6 +2,7 @@ package io.flotilla.broker.api.internal;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.membership.Membership;
 import io.flotilla.broker.metadata.Assignment;
@@ -91,7 +92,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
         ClusterIds clusters = clusterIds.get();
         List<Asked> asked = request.topics() == null ? all(image) : asked(request, image);
         return (request.brief() ? notable(asked) : CompletableFuture.completedFuture(asked))
-                .thenCompose(chosen -> PartitionCalls.gather(chosen, this::describe))
+                .thenCompose(chosen -> Futures.gather(chosen, this::describe))
                 .thenCombine(shards.silences(), (described, silences) -> DescribeReplicasResponse.builder()
                         .brokerId(nodeId)
                         .metadataOffset(image.offset())
@@ -138,7 +139,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         .add(new Hosted(one, replica));
             }
         }
-        return PartitionCalls.gather(
+        return Futures.gather(
                         List.copyOf(byLoop.entrySet()),
                         loop -> CompletableFuture.supplyAsync(() -> notableOnLoop(loop.getValue()), loop.getKey()))
                 .thenApply(found -> {

@@ -2,9 +2,9 @@ package io.flotilla.broker.api.internal;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.Retry;
-import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.Identifiers;
@@ -15,12 +15,12 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.request.Route;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.core.Role;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ForceReplicaRequest;
@@ -165,7 +165,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         return replicas.openWithLosses(id).exceptionally(failure -> {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
-                    "it cannot be opened: " + Route.cause(failure).getMessage());
+                    "it cannot be opened: " + Futures.cause(failure).getMessage());
         });
     }
 
@@ -197,7 +197,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         MetadataImage now = image.get();
         TopicInfo topic = now.topic(id.topicId());
         if (topic == null
-                || now.features().formatVersion() < Assignment.RECOVERY_FORMAT
+                || !now.features().allows(FormatGate.FORCED_RECOVERY_RECORDS)
                 || !RecoveryTerms.isRecoveryBetween(
                         topic.assignments().get(id.partition()).recoveryTerm(), term)) {
             return CompletableFuture.completedFuture(null);

@@ -8,6 +8,7 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.HostPattern;
 import io.flotilla.broker.security.audit.Change;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateAclsRequest;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.NullMarked;
 /** CreateAcls (30), versions 1 to 3. */
 @NullMarked
 public final class CreateAclsHandler extends AclChangeHandler<CreateAclsRequest, CreateAclsResponse> {
-    /** The format version from which all brokers match hosts by their bits. */
-    private static final int PARSED_HOSTS = 4;
-
     private final MetadataCache metadata;
 
     /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
@@ -45,14 +43,15 @@ public final class CreateAclsHandler extends AclChangeHandler<CreateAclsRequest,
             // The whole request fails: its allowances may be safe only together with its denials.
             throw new ApiException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "The host '" + tooNew.get() + "' needs " + Feature.FORMAT.title() + " " + PARSED_HOSTS
+                    "The host '" + tooNew.get() + "' needs " + Feature.FORMAT.title() + " "
+                            + FormatGate.PARSED_ACL_HOSTS.since()
                             + ", because older brokers would ignore it. Finish the upgrade of all brokers, or name single addresses in"
                             + " full, such as 10.1.2.3 or 0:0:0:0:0:0:0:1");
         }
     }
 
     private Optional<HostPattern> hostThatOlderBrokersIgnore(CreateAclsRequest request) {
-        if (metadata.image().features().formatVersion() >= PARSED_HOSTS) {
+        if (metadata.image().features().allows(FormatGate.PARSED_ACL_HOSTS)) {
             return Optional.empty();
         }
         return request.creations().stream()

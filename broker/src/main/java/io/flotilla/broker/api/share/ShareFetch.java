@@ -3,6 +3,7 @@ package io.flotilla.broker.api.share;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.share.ShareSessions.Session;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
@@ -103,7 +104,7 @@ final class ShareFetch {
         }
         askFrom(0);
         return done.thenCompose(nothing -> acknowledged)
-                .thenCompose(results -> PartitionCalls.gather(parts, part -> confirm(part, results.get(part.id))))
+                .thenCompose(results -> Futures.gather(parts, part -> confirm(part, results.get(part.id))))
                 .thenApply(confirmed -> outcomes())
                 .whenComplete((outcomes, failure) -> {
                     timers.forEach(EventLoop.Timer::cancel);

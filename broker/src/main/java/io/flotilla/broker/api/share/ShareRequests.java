@@ -3,6 +3,7 @@ package io.flotilla.broker.api.share;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.share.ShareSessions.Member;
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
@@ -74,7 +75,7 @@ public record ShareRequests(FeatureGate gate, Partitions replicas, SharePartitio
             Map<PartitionId, List<AcknowledgementBatch>> batches,
             boolean mayRenew) {
         List<PartitionId> ids = List.copyOf(batches.keySet());
-        return PartitionCalls.gather(
+        return Futures.gather(
                         ids,
                         id -> acknowledge(find(context, id), member, batches.getOrDefault(id, List.of()), mayRenew))
                 .thenApply(results -> {

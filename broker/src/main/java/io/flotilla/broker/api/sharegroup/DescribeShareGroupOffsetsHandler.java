@@ -1,10 +1,10 @@
 package io.flotilla.broker.api.sharegroup;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
@@ -72,7 +72,7 @@ public final class DescribeShareGroupOffsetsHandler
     public CompletableFuture<DescribeShareGroupOffsetsResponse> handle(
             RequestContext context, DescribeShareGroupOffsetsRequest request) {
         var asked = new Repeats().limit(request.groups(), DescribeShareGroupOffsetsRequest.Group::groupId);
-        return PartitionCalls.gatherInSlices(context.loop(), asked, group -> groups.ifEnabled(
+        return Futures.gatherInSlices(context.loop(), asked, group -> groups.ifEnabled(
                                 () -> offsets.list(group.groupId()))
                         .thenCompose(positions -> describe(context, group, positions))
                         .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(group, error, message))))

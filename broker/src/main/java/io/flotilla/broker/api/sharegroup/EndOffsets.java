@@ -1,11 +1,11 @@
 package io.flotilla.broker.api.sharegroup;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.membership.TopicPartitions;
 import io.flotilla.broker.internaltopic.BrokerChannel;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListOffsetsRequest;
@@ -40,7 +40,7 @@ public final class EndOffsets {
                         .add(partition);
             }
         }
-        return PartitionCalls.gather(List.copyOf(byLeader.entrySet()), led -> ask(led.getKey(), led.getValue(), image))
+        return Futures.gather(List.copyOf(byLeader.entrySet()), led -> ask(led.getKey(), led.getValue(), image))
                 .thenApply(answers -> {
                     Map<PartitionId, Long> ends = new HashMap<>();
                     answers.forEach(topics -> topics.forEach(topic -> collect(topic, image, ends)));

@@ -2,10 +2,10 @@ package io.flotilla.broker.api.sharegroup;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.internaltopic.FeatureGate;
-import io.flotilla.broker.request.Route;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +64,6 @@ public final class ShareGroupCalls {
     static <R> Function<Throwable, R> refusal(BiFunction<ErrorCode, String, R> response) {
         return failure -> response.apply(
                 CoordinatorException.errorOf(failure),
-                String.valueOf(Route.cause(failure).getMessage()));
+                String.valueOf(Futures.cause(failure).getMessage()));
     }
 }

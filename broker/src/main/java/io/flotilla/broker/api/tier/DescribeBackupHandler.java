@@ -13,6 +13,7 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.tier.BackupStatus;
 import io.flotilla.broker.tier.TieredPartitions;
 import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBackupRequest;
@@ -100,7 +101,7 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
         } else if (outage != null) {
             return "cannot use the object store: " + outage;
         }
-        return format < BackupMode.COPIES_FORMAT
+        return !FormatGate.UNTIERED_BACKUPS.isOpenAt(format)
                 ? "saves only tiered topics while the cluster is at format version " + format
                 : null;
     }

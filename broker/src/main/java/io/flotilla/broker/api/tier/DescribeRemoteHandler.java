@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.tier;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -55,8 +55,7 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
         List<Replica> tiered = replicas.all().stream()
                 .filter(replica -> topics.contains(replica.id().topicId()) && replica.isServing() && replica.isTiered())
                 .toList();
-        return PartitionCalls.gather(
-                        tiered, replica -> CompletableFuture.supplyAsync(() -> describe(replica), replica.loop()))
+        return Futures.gather(tiered, replica -> CompletableFuture.supplyAsync(() -> describe(replica), replica.loop()))
                 .thenApply(partitions -> DescribeRemoteResponse.builder()
                         .problem(store.problem())
                         .partitions(partitions)

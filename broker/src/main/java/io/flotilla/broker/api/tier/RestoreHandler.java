@@ -5,6 +5,7 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 
@@ -27,7 +28,7 @@ interface RestoreHandler<Q extends ApiMessage, R extends ApiMessage> extends Han
 
     /** Throws {@link ApiException} unless every broker can read what a restore of state or schemas writes. */
     static void requireFormat(MetadataImage image) {
-        if (image.features().formatVersion() < 5) {
+        if (!image.features().allows(FormatGate.STATE_BACKUPS)) {
             throw new ApiException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "This restore needs flotilla.version 5; finish the upgrade of all brokers first");

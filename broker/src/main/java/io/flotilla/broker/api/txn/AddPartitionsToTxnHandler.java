@@ -1,10 +1,10 @@
 package io.flotilla.broker.api.txn;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -77,7 +77,7 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
         } else {
             Access.demand(context, Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.v3AndBelowTransactionalId());
         }
-        return PartitionCalls.gatherInSlices(
+        return Futures.gatherInSlices(
                         context.loop(), transactions(context, request), transaction -> run(context, transaction)
                                 .thenApply(errors -> result(context, transaction, errors)))
                 .thenApply(results -> response(context, results).build());

@@ -1,7 +1,7 @@
 package io.flotilla.broker.api.txn;
 
 import io.flotilla.broker.coordinator.Outcome;
-import io.flotilla.broker.replica.PartitionCalls;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
@@ -39,7 +39,7 @@ public final class DescribeTransactionsHandler
     @Override
     public CompletableFuture<DescribeTransactionsResponse> handle(
             RequestContext context, DescribeTransactionsRequest request) {
-        return PartitionCalls.gatherInSlices(
+        return Futures.gatherInSlices(
                         context.loop(),
                         Repeats.limit(request.transactionalIds()),
                         id -> coordinators.run(

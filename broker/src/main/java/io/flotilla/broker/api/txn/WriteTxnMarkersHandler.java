@@ -1,8 +1,8 @@
 package io.flotilla.broker.api.txn;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.internaltopic.FeatureGate;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -58,8 +58,8 @@ public final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequ
         }
         // Slices bound the heap of a client's request. A stalled partition would delay a coordinator's later slices.
         CompletableFuture<List<ErrorCode>> written = context.principal().equals(Principal.BROKER)
-                ? PartitionCalls.gather(writes, Supplier::get)
-                : PartitionCalls.gatherInSlices(context.loop(), writes, Supplier::get);
+                ? Futures.gather(writes, Supplier::get)
+                : Futures.gatherInSlices(context.loop(), writes, Supplier::get);
         return written.thenApply(errors -> response(request, errors.iterator()::next));
     }
 

@@ -128,9 +128,6 @@ public final class LogProperties {
             .byDefault("300000")
             .doc("How often partitions are looked at for segments to delete, in milliseconds.");
 
-    /** The first format version that has {@link #CLEANUP_PAUSED}. */
-    public static final int CLEANUP_PAUSED_FORMAT = 6;
-
     public static final Property<Boolean> CLEANUP_PAUSED = Property.bool("log.cleanup.paused")
             .byDefault("false")
             .changeable()

@@ -7,9 +7,6 @@ import org.jspecify.annotations.NullMarked;
 /** The properties that say when a replica is in sync, when cached writes are synced, and which replication factors are allowed. */
 @NullMarked
 public final class ReplicationProperties {
-    /** The first format version in which {@code default.replication.factor} can change at run time. */
-    public static final int DYNAMIC_FACTOR_FORMAT = 6;
-
     public static final Property<String> EVEN_FACTOR_POLICY = Property.oneOf(
                     "even.replication.factor.policy", "accept", "round-up", "refuse")
             .byDefault("accept")

@@ -7,7 +7,6 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.config.properties.LogProperties;
-import io.flotilla.broker.config.properties.ReplicationProperties;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
@@ -15,6 +14,7 @@ import io.flotilla.broker.config.read.IgnoredSettings;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,16 +72,16 @@ public final class NewSettings {
     public void requireReadable(FeatureLevels features) {
         for (String name : values.keySet()) {
             if (SINCE_FORMAT_4.contains(name) || name.endsWith(GroupKeys.ASSIGNOR_OFFLOAD)) {
-                Refusal.unlessFormat(name, 4, features);
+                Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_4, features);
             } else if (SINCE_FORMAT_5.contains(name) || IcebergTopic.NAMES.contains(name)) {
-                Refusal.unlessFormat(name, 5, features);
+                Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_5, features);
             } else if (name.equals(LogProperties.CLEANUP_PAUSED.name())) {
-                Refusal.unlessFormat(name, LogProperties.CLEANUP_PAUSED_FORMAT, features);
+                Refusal.unlessFormat(name, FormatGate.CLEANUP_PAUSE, features);
             } else if (name.equals(BrokerProperties.DEFAULT_REPLICATION_FACTOR.name())) {
-                Refusal.unlessFormat(name, ReplicationProperties.DYNAMIC_FACTOR_FORMAT, features);
+                Refusal.unlessFormat(name, FormatGate.DYNAMIC_REPLICATION_FACTOR, features);
             }
         }
-        if (features.formatVersion() >= 2) {
+        if (features.allows(FormatGate.LOWER_SETTING_MINIMUMS)) {
             return;
         }
         values.forEach((name, value) -> {

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -12,9 +13,6 @@ import org.jspecify.annotations.NullMarked;
 /** Which topics get and keep {@link DeletionProtection}. */
 @NullMarked
 public final class ProtectionRules {
-    /** An older broker would delete the topic. */
-    private static final int FORMAT_VERSION = 4;
-
     /** Kafka Streams gives these topics endless retention and trims them itself, so protection would fill the disks. */
     private static final List<String> REPARTITION_SUFFIXES =
             List.of("-repartition", "-subscription-registration-topic", "-subscription-response-topic");
@@ -25,7 +23,7 @@ public final class ProtectionRules {
     public static void check(Map<String, String> configs, FeatureLevels features) {
         for (String name : List.of(DeletionProtection.NAME, LogProperties.DEFAULT_DELETION_PROTECTION.name())) {
             if (configs.containsKey(name)) {
-                Refusal.unlessFormat(name, FORMAT_VERSION, features);
+                Refusal.unlessFormat(name, FormatGate.DELETION_PROTECTION, features);
             }
         }
     }
@@ -34,7 +32,7 @@ public final class ProtectionRules {
     public static void addDefault(
             String topic, Map<String, String> configs, ConfigLayers layers, FeatureLevels features) {
         if (layers.value(LogProperties.DEFAULT_DELETION_PROTECTION)
-                && features.formatVersion() >= FORMAT_VERSION
+                && features.allows(FormatGate.DELETION_PROTECTION)
                 && !TopicNames.isInternal(topic)
                 && REPARTITION_SUFFIXES.stream().noneMatch(topic::endsWith)) {
             configs.putIfAbsent(DeletionProtection.NAME, "true");

@@ -2,6 +2,7 @@ package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.quota.MutationQuota;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 
 /** Why one thing a request asked for is not done; the rest of the request goes on. Carries no stack trace. */
@@ -30,12 +31,12 @@ public final class Refusal extends RuntimeException {
     }
 
     /** Refuses a setting that brokers of an older format would ignore. */
-    public static void unlessFormat(String setting, int format, FeatureLevels features) {
-        if (features.formatVersion() < format) {
+    public static void unlessFormat(String setting, FormatGate gate, FeatureLevels features) {
+        if (!features.allows(gate)) {
             throw new Refusal(
                     ErrorCode.INVALID_CONFIG,
                     "%s needs flotilla.version %d, and the cluster is at %d. Upgrade every broker, and raise the feature levels"
-                            .formatted(setting, format, features.formatVersion()));
+                            .formatted(setting, gate.since(), features.formatVersion()));
         }
     }
 }

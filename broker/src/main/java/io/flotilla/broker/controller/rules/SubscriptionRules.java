@@ -3,6 +3,7 @@ package io.flotilla.broker.controller.rules;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.telemetry.subscription.Subscription;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.SortedMap;
 import org.jspecify.annotations.NullMarked;
@@ -13,8 +14,6 @@ import org.pcollections.TreePMap;
 public final class SubscriptionRules {
     /** Brokers match every new client against each of them. */
     public static final int MAX_SUBSCRIPTIONS = 256;
-
-    private static final int SINCE_FORMAT = 4;
 
     private final MetadataState state;
     /** The subscriptions that this request has added so far, which the state lacks. */
@@ -29,11 +28,11 @@ public final class SubscriptionRules {
         if (name.isEmpty()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "The name of a subscription must not be empty");
         }
-        if (state.features.formatVersion() < SINCE_FORMAT) {
+        if (!state.features.allows(FormatGate.CLIENT_METRICS)) {
             throw new Refusal(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "Subscriptions to client metrics need flotilla.version %d, and the cluster is at %d; finish the upgrade"
-                            .formatted(SINCE_FORMAT, state.features.formatVersion()));
+                            .formatted(FormatGate.CLIENT_METRICS.since(), state.features.formatVersion()));
         }
         return state.clientMetrics.getOrDefault(name, TreePMap.empty());
     }

@@ -17,6 +17,7 @@ import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -108,7 +109,7 @@ public final class TieringRules {
                 "Tiered storage is off in this cluster. Set remote.log.storage.system.enable=true and remote.storage.url on"
                         + " every broker first");
         require(
-                features.formatVersion() >= 3,
+                features.allows(FormatGate.TIERED_STORAGE),
                 "Tiered storage needs format version 3, and the cluster is at " + features.formatVersion());
         require(!TopicNames.isInternal(topic), "The internal topic " + topic + " cannot use tiered storage");
     }

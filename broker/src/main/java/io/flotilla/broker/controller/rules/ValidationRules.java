@@ -6,6 +6,7 @@ import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataState;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.NullMarked;
 /** Which settings for schema validation a topic may have. Methods take settings that {@link ConfigRules} accepted, and throw {@link Refusal}. */
 @NullMarked
 public final class ValidationRules {
-    /** An older broker would store the records unchecked. */
-    private static final int FORMAT_VERSION = 4;
-
     private final MetadataState state;
     private final ConfigLayers layers;
 
@@ -29,7 +27,7 @@ public final class ValidationRules {
     public void check(Map<String, String> configs) {
         for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
             if (configs.containsKey(property.name())) {
-                Refusal.unlessFormat(property.name(), FORMAT_VERSION, state.features);
+                Refusal.unlessFormat(property.name(), FormatGate.SCHEMA_VALIDATION, state.features);
             }
         }
         if (SchemaValidation.of(configs, layers).isOn() && TopicProperties.DEAD_LETTERS.value(configs, layers)) {

@@ -13,6 +13,7 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +77,7 @@ public final class AuthenticationComponent implements Component {
 
     @Override
     public void metadataChanged(MetadataImage image) {
-        if (!loaded && initialUsers.arePending(image) && image.features().formatVersion() < 2) {
+        if (!loaded && initialUsers.arePending(image) && !image.features().allows(FormatGate.SCRAM_USERS)) {
             LOG.info("The first users wait for flotilla.version 2, which needs every voter to have started");
         }
         loaded = true;
@@ -86,7 +87,7 @@ public final class AuthenticationComponent implements Component {
     @Override
     public @Nullable String readinessProblem() {
         MetadataImage image = parts.metadata().image();
-        return initialUsers.arePending(image) && image.features().formatVersion() >= 2
+        return initialUsers.arePending(image) && image.features().allows(FormatGate.SCRAM_USERS)
                 ? "The first users do not exist yet; the metadata leader creates them if it has sasl.scram.initial.users too"
                 : null;
     }

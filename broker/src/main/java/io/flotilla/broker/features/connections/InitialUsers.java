@@ -10,6 +10,7 @@ import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Upsertion;
 import io.flotilla.wire.sasl.ScramMechanism;
@@ -83,7 +84,7 @@ final class InitialUsers {
         MetadataImage image = parts.metadata().image();
         if (!arePending(image)) {
             task.stop();
-        } else if (parts.leadsMetadata() && image.features().formatVersion() >= 2) {
+        } else if (parts.leadsMetadata() && image.features().allows(FormatGate.SCRAM_USERS)) {
             byte[] key = parts.environment().random().secretBytes(ScramUsers.KEY_BYTES);
             return CompletableFuture.supplyAsync(
                             this::derive, parts.environment().scheduler().blocking())

@@ -40,6 +40,7 @@ import io.flotilla.broker.txnpartition.HangingTransactions;
 import io.flotilla.broker.txnpartition.MarkerWriter;
 import io.flotilla.broker.txnpartition.VerifiedAppends;
 import io.flotilla.log.model.LogId;
+import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -76,12 +77,12 @@ public final class TransactionComponent implements Component {
         this.producerIds = new ProducerIds(loop, nodeId, parts.controller());
         this.idRefills = PeriodicTask.every(loop, ID_REFILL_MS, producerIds::refill);
         // A broker of format version 1 cannot read what transactions write.
-        this.gate = parts.gate(Feature.FORMAT, 2);
-        FeatureGate format5 = parts.gate(Feature.FORMAT, 5);
+        this.gate = parts.gate(Feature.FORMAT, FormatGate.TRANSACTIONS.since());
+        FeatureGate reservations = parts.gate(Feature.FORMAT, FormatGate.RESERVED_TRANSACTION_PARTITIONS.since());
         TransactionServices services = new TransactionServices(
                 settings,
                 parts.rules().transactions(),
-                format5::isOpen,
+                reservations::isOpen,
                 heap,
                 clock,
                 producerIds::next,
@@ -97,7 +98,7 @@ public final class TransactionComponent implements Component {
                                 "Transactions that this broker aborted as coordinator"));
         this.coordinators = new TransactionCoordinators(
                 services, gate, parts.metadata(), parts.leaders(), parts.fitness(), this::createTopic);
-        this.verifier = new TransactionVerifier(loop, coordinators, channel, format5::isOpen);
+        this.verifier = new TransactionVerifier(loop, coordinators, channel, reservations::isOpen);
         this.appends = new VerifiedAppends(verifier);
         this.markers = new MarkerWriter(parts.metadata(), parts.replicas(), groups.coordinators(), clock);
         HangingTransactions hanging = new HangingTransactions(

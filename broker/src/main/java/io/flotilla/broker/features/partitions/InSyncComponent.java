@@ -4,6 +4,7 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.CatchUp;
+import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,7 +53,7 @@ public final class InSyncComponent implements Component {
     public void start() {
         // Not in metadataChanged: the metadata partition has a leader before this broker is registered.
         parts.metadata().subscribe(image -> {
-            if (image.features().formatVersion() >= 2) {
+            if (image.features().allows(FormatGate.IN_SYNC_REPORTS)) {
                 parts.shards().enableReports();
             }
         });

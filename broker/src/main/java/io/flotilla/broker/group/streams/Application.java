@@ -27,9 +27,6 @@ public record Application(
         int validatedEpoch,
         int standbys,
         List<String> rackTags) {
-    /** The format version from which all brokers know warm-up tasks, static members and descriptions. */
-    static final int FORMAT_VERSION = 4;
-
     static final int NOT_VALIDATED = -1;
     static final Application NONE = new Application(null, null, 0, NOT_VALIDATED, 0, List.of());
 

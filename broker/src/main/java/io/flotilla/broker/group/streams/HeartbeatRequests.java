@@ -4,6 +4,7 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.membership.Heartbeat;
 import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.StaticMembers;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
@@ -27,7 +28,7 @@ final class HeartbeatRequests {
         require(request.rackId() == null || !request.rackId().isBlank(), "The rack id must not be empty.");
         require(request.instanceId() == null || !request.instanceId().isBlank(), "The instance id must not be empty.");
         require(
-                request.instanceId() == null || formatVersion >= Application.FORMAT_VERSION,
+                request.instanceId() == null || FormatGate.STREAMS_EXTENSIONS.isOpenAt(formatVersion),
                 "Static members of streams groups need flotilla.version 4. Finish the upgrade, or unset group.instance.id.");
         require(request.memberEpoch() >= StaticMembers.AWAY, "The member epoch must be -2 or more.");
         require(

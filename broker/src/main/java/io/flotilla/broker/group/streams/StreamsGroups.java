@@ -26,6 +26,7 @@ import io.flotilla.broker.group.streams.topology.TopologyRules;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.StreamsGroupDescribeResponse;
@@ -117,7 +118,7 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
             note.uploads.restarted();
         }
         noteShutdown(request);
-        if (caller.version() > 0 && image.features().formatVersion() >= Application.FORMAT_VERSION) {
+        if (caller.version() > 0 && image.features().allows(FormatGate.STREAMS_EXTENSIONS)) {
             warmups.measure(group, request.memberId(), topology, image);
             response.topologyDescriptionRequired(
                     member.topologyEpoch() == topology.epoch() && note.uploads.ask(group.state(), clock.millis()));

@@ -3,6 +3,7 @@ package io.flotilla.broker.group.streams;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.membership.Change;
 import io.flotilla.broker.group.streams.topology.Topology;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest.Node;
@@ -46,7 +47,7 @@ final class TopologyUploads {
 
     /** Checks what does not depend on the group. */
     static void check(StreamsGroupTopologyDescriptionUpdateRequest request, int formatVersion) {
-        if (formatVersion < Application.FORMAT_VERSION) {
+        if (!FormatGate.STREAMS_EXTENSIONS.isOpenAt(formatVersion)) {
             throw new CoordinatorException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "Topology descriptions need flotilla.version 4, and the cluster is at " + formatVersion + ".");

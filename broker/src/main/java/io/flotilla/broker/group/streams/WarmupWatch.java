@@ -8,6 +8,7 @@ import io.flotilla.broker.group.streams.topology.Lag;
 import io.flotilla.broker.group.streams.topology.TaskId;
 import io.flotilla.broker.group.streams.topology.Topology;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -25,7 +26,7 @@ record WarmupWatch(GroupNotes notes, ChangelogEnds changelogs, Clock clock) {
 
     /** Returns how many tasks of a group may warm up. An older broker would refuse the heartbeats of their members. */
     static int limit(TaskPlacement config, MetadataImage image) {
-        return image.features().formatVersion() >= Application.FORMAT_VERSION ? config.warmups() : 0;
+        return image.features().allows(FormatGate.STREAMS_EXTENSIONS) ? config.warmups() : 0;
     }
 
     /** Takes the offsets of a heartbeat. Call it before the assignment, which reads them. */

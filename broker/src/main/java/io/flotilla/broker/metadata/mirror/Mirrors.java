@@ -16,12 +16,6 @@ import org.pcollections.TreePMap;
  */
 @NullMarked
 public record Mirrors(TreePMap<String, MirrorLink> links, TreePMap<UUID, MirrorTopic> topics) {
-    /** The format version from which on a cluster may have links. */
-    public static final int FORMAT_VERSION = 4;
-
-    /** The format version from which on links find the groups that have worked on both clusters. */
-    public static final int SPLIT_GROUPS_VERSION = 5;
-
     public static final Mirrors NONE = new Mirrors(TreePMap.empty(), TreePMap.empty());
 
     public @Nullable MirrorLink link(String name) {

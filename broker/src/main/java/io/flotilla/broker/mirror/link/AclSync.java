@@ -1,6 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.config.properties.AuthorizerProperties;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.mirror.MirroredAcls;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Operation;
@@ -31,7 +32,7 @@ final class AclSync {
                 .acls(services.groupsCount())
                 .thenCompose(this::follow)
                 .exceptionally(failure -> {
-                    round.notices().add(Notices.Kind.ACL, "*", Futures.explain(failure));
+                    round.notices().add(Notices.Kind.ACL, "*", Notices.explain(failure));
                     return null;
                 });
     }

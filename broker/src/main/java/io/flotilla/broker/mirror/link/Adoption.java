@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
@@ -64,7 +65,7 @@ final class Adoption {
         MeasureLagRequest request = new MeasureLagRequest(IntStream.range(0, local.partitions())
                 .mapToObj(partition -> new MeasureLagRequest.Position(local.id(), partition, 0, false, ""))
                 .toList());
-        return Futures.each(
+        return Futures.gather(
                         services.view().aliveBrokers(services.image()),
                         broker -> services.ask(broker.id(), MeasureLagResponse.class, request))
                 .thenApply(responses -> IntStream.range(0, local.partitions())

@@ -4,17 +4,17 @@ import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.controller.MirrorAction;
 import io.flotilla.broker.controller.MirrorLinkChanges;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
-import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.request.Route;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
@@ -59,7 +59,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
     /** The metadata leader may be an older broker, which does not know the request. */
     @Override
     public boolean isLocal(AlterMirrorRequest request) {
-        return services.image().features().formatVersion() < Mirrors.FORMAT_VERSION;
+        return !services.image().features().allows(FormatGate.MIRRORING);
     }
 
     @Override
@@ -103,14 +103,14 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
                         ? preview(request.link(), response)
                         : CompletableFuture.completedFuture(response))
                 .exceptionally(failure -> {
-                    if (Route.cause(failure) instanceof SourceException source) {
+                    if (Futures.cause(failure) instanceof SourceException source) {
                         return error(context, request, ErrorCode.INVALID_CONFIG, source.getMessage());
                     }
-                    if (Route.cause(failure) instanceof ApiException refusal
+                    if (Futures.cause(failure) instanceof ApiException refusal
                             && refusal.error() != ErrorCode.NOT_CONTROLLER) {
                         return error(context, request, refusal.error(), String.valueOf(refusal.getMessage()));
                     }
-                    throw new CompletionException(Route.cause(failure));
+                    throw new CompletionException(Futures.cause(failure));
                 });
     }
 
@@ -143,7 +143,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
         List<String> patterns = Stream.of(request.topics(), request.groups())
                 .filter(Objects::nonNull)
                 .toList();
-        return Futures.each(patterns, pattern -> services.matching(request.link(), pattern, List.of()))
+        return Futures.gather(patterns, pattern -> services.matching(request.link(), pattern, List.of()))
                 .thenCompose(valid -> new Inspection(services, request).run())
                 .thenCompose(found -> services.run(controller ->
                                 controller.mirrorLinks().save(request, found.sourceClusterId(), found.adopted()))

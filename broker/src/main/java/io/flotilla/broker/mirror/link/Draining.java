@@ -1,6 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.Counts;

@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.mirror.Mirrors;
@@ -52,7 +53,7 @@ final class GroupSettingSync {
                     .thenCompose(nothing -> Futures.inChunks(
                             List.copyOf(changes.entrySet()),
                             GROUPS_AT_A_TIME,
-                            chunk -> Futures.each(chunk, group -> alter(round, group.getKey(), group.getValue()))));
+                            chunk -> Futures.gather(chunk, group -> alter(round, group.getKey(), group.getValue()))));
         });
     }
 

@@ -1,9 +1,10 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
-import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.rules.GroupTopics;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
@@ -73,7 +74,7 @@ final class GroupSync {
             round.notices().add(Notices.Kind.GROUP, group, why.getMessage());
             round.followed().values().forEach(mirror -> incomplete.putIfAbsent(mirror.topicId(), why.getMessage()));
         });
-        boolean compares = round.image().features().formatVersion() >= Mirrors.SPLIT_GROUPS_VERSION;
+        boolean compares = round.image().features().allows(FormatGate.SPLIT_MIRROR_GROUPS);
         List<CopyGroupOffsetsRequest.Group> groups = new ArrayList<>();
         source.commits.forEach((id, commits) -> groups.add(new CopyGroupOffsetsRequest.Group(
                 id,

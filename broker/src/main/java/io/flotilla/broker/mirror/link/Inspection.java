@@ -5,6 +5,7 @@ import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.controller.MirrorAction;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
@@ -94,7 +95,7 @@ final class Inspection {
                 .thenCompose(nothing -> checkBrokers())
                 .thenCompose(nothing -> source.mirrors())
                 .thenCompose(theirs -> Futures.inChunks(
-                        topics, 100, chunk -> Futures.each(chunk, name -> checkName(source, name, theirs))))
+                        topics, 100, chunk -> Futures.gather(chunk, name -> checkName(source, name, theirs))))
                 .thenApply(nothing -> new Result(source.clusterId(), topics, adopted, warnings)));
     }
 
@@ -182,7 +183,7 @@ final class Inspection {
     }
 
     private CompletableFuture<?> checkBrokers() {
-        return Futures.each(services.view().aliveBrokers(image), broker -> {
+        return Futures.gather(services.view().aliveBrokers(image), broker -> {
             DescribeConfigsRequest question = DescribeConfigsRequest.builder()
                     .resources(List.of(new DescribeConfigsRequest.Resource(
                             ConfigResource.BROKER, String.valueOf(broker.id()), List.of(bootstrapKey()))))

@@ -147,7 +147,7 @@ final class LinkSync {
         status = failure == null
                 ? Objects.requireNonNull(result)
                 : new Report(
-                        Futures.explain(failure),
+                        Notices.explain(failure),
                         before.lastSyncMs(),
                         before.copiedGroups(),
                         before.notices(),

@@ -1,6 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest.Group;
@@ -39,7 +40,7 @@ final class LocalGroups {
                 answers.add(new Answer(group, e.error(), false));
             }
         }
-        return Futures.each(
+        return Futures.gather(
                         byCoordinator.entrySet(),
                         each -> Futures.inChunks(
                                 each.getValue(),

@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
@@ -43,7 +44,7 @@ final class MirrorPartitions {
                             ? topic.stage() < MirrorStage.OPENING.code()
                             : topic.stage() == mirror.stage().code());
         };
-        return Futures.each(
+        return Futures.gather(
                         services.view().aliveBrokers(image),
                         broker -> services.ask(
                                 broker.id(), DescribeMirrorsResponse.class, new DescribeMirrorsRequest(link)))

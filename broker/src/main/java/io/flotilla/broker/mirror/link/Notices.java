@@ -1,5 +1,8 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Notice;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,5 +48,12 @@ final class Notices {
 
     private static Notice notice(Kind kind, String name, String reason) {
         return new Notice(kind.name().toLowerCase(Locale.ROOT), name, reason);
+    }
+
+    /** Returns a sentence for the operator about a failure. */
+    static String explain(Throwable failure) {
+        return Futures.cause(failure) instanceof ApiException known
+                ? String.valueOf(known.getMessage())
+                : SourceException.of(failure).getMessage();
     }
 }

@@ -30,7 +30,7 @@ final class PromotionPreview {
         CompletableFuture<List<String>> active = SourceView.read(source)
                 .thenCompose(view -> SourceGroups.read(services, link.name(), ".*", view)
                         .thenApply(groups -> warnings(groups, groups.topics(view), topics)))
-                .exceptionally(failure -> List.of(UNKNOWN + Futures.explain(failure)));
+                .exceptionally(failure -> List.of(UNKNOWN + Notices.explain(failure)));
         CompletableFuture<List<String>> result = new CompletableFuture<>();
         EventLoop.Timer deadline = services.loop()
                 .schedule(

@@ -1,6 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.config.read.ConfigSource;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.mirror.source.SourceCluster;
@@ -51,7 +52,7 @@ final class SourceGroupSettings {
                         ids -> Futures.inChunks(ids, GROUPS_PER_REQUEST, chunk -> settings.describe(source, chunk)))
                 .handle((nothing, failure) -> {
                     if (failure != null) {
-                        settings.failures.put("*", "Cannot read the settings of groups: " + Futures.explain(failure));
+                        settings.failures.put("*", "Cannot read the settings of groups: " + Notices.explain(failure));
                     }
                     return settings;
                 });

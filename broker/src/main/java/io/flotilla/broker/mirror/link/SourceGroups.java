@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.source.SourceConnection;
 import io.flotilla.broker.mirror.source.SourceException;
@@ -58,7 +59,7 @@ final class SourceGroups {
                     new SourceException(
                             SourceException.Kind.UNAVAILABLE, "Some of the source's groups have no coordinator"));
         }
-        return Futures.each(source.cluster().brokers(), broker -> broker.call(
+        return Futures.gather(source.cluster().brokers(), broker -> broker.call(
                                 ListGroupsResponse.class,
                                 ListGroupsRequest.builder().build())
                         .thenCompose(listed -> services.matching(link, pattern, groups.withOffsets(listed)))
@@ -67,7 +68,7 @@ final class SourceGroups {
                             groups.failures.put(
                                     "*",
                                     new SourceException(
-                                            SourceException.of(failure).kind(), Futures.explain(failure)));
+                                            SourceException.of(failure).kind(), Notices.explain(failure)));
                             return null;
                         }))
                 .thenApply(all -> groups);

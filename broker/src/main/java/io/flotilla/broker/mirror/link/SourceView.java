@@ -1,6 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.controller.MirrorUpdates.SourceTopic;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
@@ -156,7 +157,7 @@ final class SourceView {
 
     /** Asks a Flotilla source which of its topics are or were mirrors. Kafka, and brokers that do not answer, report none. */
     CompletableFuture<MirrorPartitions> mirrors() {
-        return Futures.each(source.brokers(), broker -> broker.call(
+        return Futures.gather(source.brokers(), broker -> broker.call(
                                 DescribeMirrorsResponse.class, new DescribeMirrorsRequest(null))
                         .handle((response, failure) -> Optional.ofNullable(response)))
                 .thenApply(responses -> new MirrorPartitions(
@@ -180,7 +181,7 @@ final class SourceView {
                     .add(new ListOffsetsRequest.Partition(
                             partition.partitionIndex(), partition.leaderEpoch(), LATEST)));
         }
-        return Futures.each(
+        return Futures.gather(
                         byLeader.entrySet(),
                         asked -> readEnds(source.broker(asked.getKey()), asked.getValue(), stable, ends))
                 .thenApply(all -> ends);

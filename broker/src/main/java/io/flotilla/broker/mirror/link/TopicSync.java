@@ -2,6 +2,7 @@ package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.controller.MirrorUpdates;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
@@ -47,7 +48,7 @@ final class TopicSync {
                             .thenCompose(settings -> Futures.inChunks(
                                     names,
                                     TOPICS_AT_A_TIME,
-                                    chunk -> Futures.each(chunk, name -> follow(name, settings.get(name)))));
+                                    chunk -> Futures.gather(chunk, name -> follow(name, settings.get(name)))));
                 });
     }
 

@@ -5,8 +5,8 @@ import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.Feature;
-import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.rules.SourceVersions;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.handshake.BrokerVersions;
@@ -81,7 +81,7 @@ final class Handshake {
 
     /** Returns the newest version that both sides have, up to {@code highest}; throws {@link SourceException} if there is none. */
     short version(ApiKey api, int highest) {
-        if (api == ApiKey.DESCRIBE_MIRRORS && versions.supports(Feature.FORMAT.title(), Mirrors.FORMAT_VERSION)) {
+        if (api == ApiKey.DESCRIBE_MIRRORS && versions.supports(Feature.FORMAT.title(), FormatGate.MIRRORING.since())) {
             // ApiVersions lists no private API.
             return api.lowestVersion();
         }

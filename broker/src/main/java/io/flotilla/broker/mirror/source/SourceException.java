@@ -1,7 +1,7 @@
 package io.flotilla.broker.mirror.source;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.wire.frame.ErrorCode;
-import java.util.concurrent.CompletionException;
 
 /** Why a request to a link's source failed. The message tells an operator what happened and what to do. Has no stack trace. */
 public final class SourceException extends RuntimeException {
@@ -41,10 +41,7 @@ public final class SourceException extends RuntimeException {
 
     /** Returns the failure of a future without its wrappers. A failure of another type counts as {@link Kind#UNAVAILABLE}. */
     public static SourceException of(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Futures.cause(failure);
         return cause instanceof SourceException known ? known : new SourceException(Kind.UNAVAILABLE, cause.toString());
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.broker.security.acl;
 
 import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.Principal;
+import io.flotilla.wire.format.FormatGate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +26,7 @@ public final class Authorizer {
      *
      * @param allowsUnprotected whether everyone may use a resource that no ACL covers
      * @param acls the current ACLs, or null until they are loaded; called on any thread
-     * @param groupsCount whether the cluster has reached {@link Groups#SINCE_FORMAT}; called on any thread
+     * @param groupsCount whether the cluster has reached {@link FormatGate#PRINCIPAL_GROUPS}; called on any thread
      */
     public Authorizer(
             Set<Principal> superUsers,

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.wire.format.FormatGate;
 
 /** How a cluster with an object store saves a topic's records. */
 public enum BackupMode {
@@ -14,9 +15,6 @@ public enum BackupMode {
     TIERED,
     /** Leaders keep copies of their logs in the store, which only a restore reads. */
     COPIED;
-
-    /** The first format version that has {@link #COPIED}. */
-    public static final int COPIES_FORMAT = 5;
 
     public static BackupMode of(TopicInfo topic, MetadataImage image, ConfigLayers layers) {
         return of(
@@ -32,7 +30,7 @@ public enum BackupMode {
         // The metadata log holds the users' keys, which only backup.users.enable may put into the store.
         boolean isInternal = TopicNames.isInternal(topic) || topic.equals(TopicNames.CLUSTER_METADATA);
         boolean wanted = topic.equals(TopicNames.SCHEMAS) || (settings.backup() && !isInternal);
-        return wanted && formatVersion >= COPIES_FORMAT ? COPIED : NONE;
+        return wanted && FormatGate.UNTIERED_BACKUPS.isOpenAt(formatVersion) ? COPIED : NONE;
     }
 
     public boolean isSaved() {

@@ -16,9 +16,6 @@ import java.util.UUID;
  * or {@link io.flotilla.log.remote.format.CorruptObjectException} for what fails its check.
  */
 public final class Generations {
-    /** From this format version, every leader spares the objects of a {@linkplain #superseded superseded} generation. */
-    public static final int SUPERSEDED_FORMAT = 6;
-
     private final Folders folders;
     private final Origin origin;
 

@@ -3,13 +3,13 @@ package io.flotilla.broker.api.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.PromptFuture;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.group.TestCoordinators;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.request.Route;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.ApiMessage;
@@ -81,7 +81,7 @@ final class GroupApis {
         ApiMessage received = api.readRequest(bytes(request, v), v);
         CompletableFuture<ApiMessage> response = PromptFuture.of(handler.handle(context, received)
                 .exceptionally(thrown -> {
-                    ApiException known = (ApiException) Route.cause(thrown);
+                    ApiException known = (ApiException) Futures.cause(thrown);
                     return handler.error(context, received, known.error(), known.getMessage());
                 })
                 .thenApply(answer -> api.readResponse(bytes(answer, v), v)));

@@ -3,10 +3,10 @@ package io.flotilla.broker.api.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestMemory;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.TestCoordinators;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.request.Route;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.SyncGroupRequest;
@@ -51,7 +51,7 @@ class WaitingRequestsTest {
                 .build();
         assertThat(new SyncGroupHandler(bed.groups)
                         .handle(context, request)
-                        .handle((response, thrown) -> ((ApiException) Route.cause(thrown)).error()))
+                        .handle((response, thrown) -> ((ApiException) Futures.cause(thrown)).error()))
                 .isCompletedWithValue(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
 }

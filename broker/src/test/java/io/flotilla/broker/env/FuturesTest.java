@@ -1,4 +1,4 @@
-package io.flotilla.broker.replica;
+package io.flotilla.broker.env;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class PartitionCallsTest {
+class FuturesTest {
     private final TestLoop asking = new TestLoop();
     private final TestLoop answering = new TestLoop();
     private final List<Integer> items = IntStream.range(0, 2_500).boxed().toList();
@@ -16,7 +16,7 @@ class PartitionCallsTest {
 
     @Test
     void aLongListReachesTheAnsweringLoopASliceAtATime() {
-        CompletableFuture<List<Integer>> all = PartitionCalls.gatherInSlices(asking, items, item -> {
+        CompletableFuture<List<Integer>> all = Futures.gatherInSlices(asking, items, item -> {
             asked++;
             return CompletableFuture.supplyAsync(() -> item, answering);
         });
@@ -32,7 +32,7 @@ class PartitionCallsTest {
 
     @Test
     void aFailureEndsTheWholeList() {
-        CompletableFuture<List<Integer>> all = PartitionCalls.gatherInSlices(asking, items, item -> {
+        CompletableFuture<List<Integer>> all = Futures.gatherInSlices(asking, items, item -> {
             asked++;
             return item == 1_500
                     ? CompletableFuture.failedFuture(new IllegalStateException())

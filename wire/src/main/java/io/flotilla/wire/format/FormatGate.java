@@ -1,0 +1,76 @@
+package io.flotilla.wire.format;
+
+/**
+ * Everything that waits for a format version, the level of {@code flotilla.version}, because an older broker would not understand it.
+ * The version of a released gate never changes.
+ */
+public enum FormatGate {
+    METADATA_SNAPSHOTS(2),
+    FEATURE_LEVELS(2),
+    IN_SYNC_REPORTS(2),
+    TRANSACTIONS(2),
+    SCRAM_USERS(2),
+    ACLS(2),
+    QUOTAS(2),
+    LOWER_SETTING_MINIMUMS(2),
+
+    BALANCER(3),
+    GROUP_SETTINGS(3),
+    LAG_PROBES(3),
+    TIERED_STORAGE(3),
+
+    ABORT_INDEX_FILES(4),
+    PURGE_MARKS_FILE(4),
+    ADDRESS_TICKETS(4),
+    CERTIFICATE_LOGINS(4),
+    CLIENT_METRICS(4),
+    DELETION_PROTECTION(4),
+    LEADER_PREFERENCE(4),
+    MIRRORING(4),
+    PARSED_ACL_HOSTS(4),
+    SCHEMA_REGISTRY(4),
+    SCHEMA_VALIDATION(4),
+    SETTINGS_OF_FORMAT_4(4),
+    /** Warm-up tasks, static members and topology descriptions. */
+    STREAMS_EXTENSIONS(4),
+
+    DELAYED_OBJECT_DELETION(5),
+    EXPLAIN_ACCESS(5),
+    ICEBERG_TABLES(5),
+    PARTITION_METADATA_CONFIGURATION(5),
+    /** An older metadata leader would miss a group's denials in forwarded requests. */
+    PRINCIPAL_GROUPS(5),
+    RESERVED_TRANSACTION_PARTITIONS(5),
+    /** Protobuf editions, and Avro schemas compared in their resolved form. */
+    SCHEMA_EXTENSIONS(5),
+    SETTINGS_OF_FORMAT_5(5),
+    /** Links find the groups that have worked on both clusters. */
+    SPLIT_MIRROR_GROUPS(5),
+    STATE_BACKUPS(5),
+    UNTIERED_BACKUPS(5),
+
+    BROKER_STATUS(6),
+    CLEANUP_PAUSE(6),
+    DIRECTORY_COUNTERS(6),
+    DYNAMIC_REPLICATION_FACTOR(6),
+    FORCED_RECOVERY_RECORDS(6),
+    /** Both journal files exist, begin with a frame, and continue after the newest lap's last frame. */
+    REQUIRED_REDO_JOURNAL(6),
+    /** Every leader keeps the objects of a superseded backup generation. */
+    SUPERSEDED_GENERATIONS(6);
+
+    private final int since;
+
+    FormatGate(int since) {
+        this.since = since;
+    }
+
+    /** Returns the first format version at which the gate is open. */
+    public int since() {
+        return since;
+    }
+
+    public boolean isOpenAt(int formatVersion) {
+        return formatVersion >= since;
+    }
+}
