@@ -6,10 +6,19 @@ on:
     tags: ["v*"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
+
+  full-suite:
+    uses: ./.github/workflows/full.yml
+
   release:
+    needs: [ci, full-suite]
+    permissions:
+      contents: write
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     env:
