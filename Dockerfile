@@ -9,7 +9,7 @@ FROM ${BUILD_IMAGE} AS build
 WORKDIR /source
 COPY . .
 RUN if [ -f pom.xml ]; then \
-      mvn -B -ntp -pl sim -am -Dmaven.test.skip=true -Dlint.skip package && cd broker/target/flotilla-*/flotilla-*; \
+      mvn -B -ntp -pl sim -am -Dmaven.test.skip=true package && cd broker/target/flotilla-*/flotilla-*; \
     fi \
     && cp -R . /distribution && chmod -R a+rX /distribution
 

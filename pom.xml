@@ -69,12 +69,19 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
-    <!-- JUnit tags that the default suite leaves out. -->
-    <excludedGroups>full</excludedGroups>
-    <!-- The default suite runs two test JVMs at a time. They end before the optimizing compiler has paid for its work. -->
+    <!-- JUnit tags that plain `mvn verify` leaves out. -->
+    <excludedGroups>ci,full</excludedGroups>
+    <!-- Maven builds two modules at a time (.mvn/maven.config). The large modules, which depend on each other and so never overlap,
+         set forkCount to this. The others run one test JVM. -->
     <test.forks>2</test.forks>
+    <!-- Test JVMs end before the optimizing compiler has paid for its work. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
     <test.access/>
+    <test.pages/>
+    <!-- Compiler options of the profile "ci". The profile "lint-options" fills them. -->
+    <lint.main/>
+    <lint.tests/>
+    <lint.strict>false</lint.strict>
   </properties>
 
   <dependencyManagement>
@@ -159,9 +166,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>${test.forks}</forkCount>
             <!-- Netty's leak detection only logs. NoLeaks fails a test in this JVM, and broker processes run with the detection on. -->
-            <argLine>-Xmx1g ${test.jvm} ${test.access} -Dio.netty.leakDetection.level=disabled -XX:+EnableDynamicAgentLoading -Dflotilla.fork=${surefire.forkNumber}</argLine>
+            <argLine>-Xmx1g ${test.jvm} ${test.pages} ${test.access} -Dio.netty.leakDetection.level=disabled -XX:+EnableDynamicAgentLoading -Dflotilla.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Output goes to target/surefire-reports/CLASS-output.txt. The extension OutputOnFailure adds its end to a failure. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -178,6 +184,51 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>src/main/java/**/*.java</include>
+                <include>src/test/java/**/*.java</include>
+              </includes>
+              <palantirJavaFormat><version>2.80.0</version></palantirJavaFormat>
+              <removeUnusedImports/>
+              <trimTrailingWhitespace/>
+              <endWithNewline/>
+            </java>
+          </configuration>
+          <executions>
+            <execution>
+              <id>format</id>
+              <phase>verify</phase>
+              <goals><goal>check</goal></goals>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- Sets packaging.skip in plain `mvn verify`, whose tests need neither the archive nor the shaded test kit. Every other goal,
+             such as package, install or deploy, gets both. A profile cannot do this, because goals activate none. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
+          <executions>
+            <execution>
+              <id>choose-packaging</id>
+              <goals><goal>regex-property</goal></goals>
+              <configuration>
+                <name>packaging.skip</name>
+                <value>goals ${session.goals} without tags ${excludedGroups}</value>
+                <regex>^goals \[(clean, )?verify\] without tags ci,full$</regex>
+                <replacement>true</replacement>
+                <!-- Without a match the property gets the value above, which counts as false. -->
+                <failIfNoMatch>false</failIfNoMatch>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -198,30 +249,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.12.0</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/main/java/**/*.java</include>
-              <include>src/test/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat><version>2.80.0</version></palantirJavaFormat>
-            <removeUnusedImports/>
-            <trimTrailingWhitespace/>
-            <endWithNewline/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -234,27 +261,45 @@
         <test.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.access>
       </properties>
     </profile>
+    <!-- JVMs for other systems refuse this option. -->
+    <profile>
+      <id>linux</id>
+      <activation><os><name>linux</name></os></activation>
+      <properties><test.pages>-XX:+UseTransparentHugePages</test.pages></properties>
+    </profile>
     <!-- Error Prone on all sources and NullAway on main sources, except generated ones and those in .mvn/lint-exempt.properties.
          Warnings are errors. Only on JDK 17: each newer javac has further warnings, and changes the internals that Error Prone uses.
          -Dlint.skip turns all of this off. -->
     <profile>
-      <id>lint</id>
+      <id>lint-options</id>
       <activation>
         <jdk>17</jdk>
         <property><name>!lint.skip</name></property>
       </activation>
       <properties>
-        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <lint.strict>true</lint.strict>
         <!-- The disabled checks only suggest Error Prone's own annotations, on which Flotilla does not depend. -->
         <errorprone.args>
           -XepExcludedPaths:.*/target/generated-(test-)?sources/.*|.*/src/(main|test)/java/(${lint.exempt})[.]java
           -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:ImmutableEnumChecker:OFF -Xep:InlineMeSuggester:OFF
           -XepOpt:NullAway:AnnotatedPackages=io.flotilla
         </errorprone.args>
+        <!-- UnannotatedSubPackages matches whole class names; UnannotatedClasses would match every name that starts with one. -->
+        <lint.main>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:ERROR -XepOpt:NullAway:UnannotatedSubPackages=${lint.exempt}</lint.main>
+        <lint.tests>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:OFF</lint.tests>
+      </properties>
+    </profile>
+    <!-- What .ci/run adds: the tests tagged "ci", lint, the format check, the archive and the shaded test kit. The profiles below
+         override its tags. -->
+    <profile>
+      <id>ci</id>
+      <properties>
+        <excludedGroups>full</excludedGroups>
+        <maven.compiler.failOnWarning>${lint.strict}</maven.compiler.failOnWarning>
       </properties>
       <dependencies>
-        <!-- No source uses this jar. It changes the class path, so that Maven recompiles, and lints, what a build with
-             -Dlint.skip has left in target. -->
+        <!-- No source uses this jar. It changes the class path, so that Maven recompiles, and lints, what a build without
+             this profile has left in target. -->
         <dependency>
           <groupId>com.google.errorprone</groupId>
           <artifactId>error_prone_annotation</artifactId>
@@ -265,6 +310,7 @@
       </dependencies>
       <build>
         <plugins>
+          <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>properties-maven-plugin</artifactId>
@@ -298,8 +344,7 @@
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <!-- UnannotatedSubPackages matches whole class names; UnannotatedClasses would match every name that starts with one. -->
-                    <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:ERROR -XepOpt:NullAway:UnannotatedSubPackages=${lint.exempt}</arg>
+                    <arg>${lint.main}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -307,7 +352,7 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne ${errorprone.args} -Xep:NullAway:OFF</arg>
+                    <arg>${lint.tests}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -316,7 +361,25 @@
         </plugins>
       </build>
     </profile>
-    <!-- The default suite, the tests tagged "full", Kafka's own tests, and more seeds. One test JVM, for some tests load the machine. -->
+    <!-- For bin/build: only the unpacked distribution. Maven would download and load a skipped plugin, so this unbinds them. -->
+    <profile>
+      <id>launcher</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Tests with any tag, Kafka's own tests, and more seeds. One test JVM per module, for some tests load the machine. -->
     <profile>
       <id>full</id>
       <modules>

@@ -46,7 +46,6 @@
           <!-- What operations allocate is counted: without the records that leak detection makes, and without a compiler that
                removes allocations in one run and not in another. -->
           <argLine>-Xmx1g ${test.access} -Dio.netty.leakDetection.level=disabled -XX:TieredStopAtLevel=1</argLine>
-          <forkCount>1</forkCount>
         </configuration>
       </plugin>
       <!-- What bin/flotilla bench needs beyond the distribution's libraries. -->

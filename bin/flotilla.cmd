@@ -9,7 +9,7 @@ set "root=%~dp0.."
 set "jars=%root%\lib"
 for /d %%d in ("%root%\broker\target\flotilla-*") do set "jars=%root%\broker\target\%%~nxd\%%~nxd\lib"
 if not exist "%jars%" (
-  echo flotilla: no libraries found. In a checkout, first run: mvn -pl sim -am "-Dmaven.test.skip" "-Dlint.skip" package 1>&2
+  echo flotilla: no libraries found. In a checkout, first run: mvn -pl sim -am "-Dmaven.test.skip" package 1>&2
   exit /b 1
 )
 

@@ -10,6 +10,10 @@
   <artifactId>broker</artifactId>
   <name>Flotilla: broker</name>
 
+  <properties>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>raft</artifactId></dependency>

@@ -10,6 +10,10 @@
   <artifactId>cli</artifactId>
   <name>Flotilla: cli</name>
 
+  <properties>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId></dependency>

@@ -10,6 +10,10 @@
   <artifactId>itests</artifactId>
   <name>Flotilla: itests</name>
 
+  <properties>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>sim</artifactId></dependency>
     <!-- For the command reference. -->
@@ -44,4 +48,32 @@
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId></plugin>
+      <!-- This module depends on all others, so its message ends the build. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>list-skipped</id>
+            <phase>verify</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target if="${packaging.skip}">
+                <echo level="info" message="This build skipped:                     To run that:"/>
+                <echo level="info" message="  lint, format check, tests tagged ci     mvn verify -Pci"/>
+                <echo level="info" message="  tests tagged full (hours)               mvn verify -Pfull"/>
+                <echo level="info" message="  the archive and the shaded test kit     mvn package -DskipTests"/>
+                <echo level="info" message="Some of those tests need tools. .ci/run installs them as system packages, and runs -Pci."/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -65,4 +65,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Only orders the build: both modules' tests load the machine, so Maven must not run them at the same time. -->
+    <profile>
+      <id>after-itests</id>
+      <activation><property><name>!test</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.flotilla</groupId><artifactId>itests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -10,6 +10,10 @@
   <artifactId>log</artifactId>
   <name>Flotilla: log</name>
 
+  <properties>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

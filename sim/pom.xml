@@ -10,12 +10,6 @@
   <artifactId>sim</artifactId>
   <name>Flotilla: sim</name>
 
-  <properties>
-    <!-- Without the archive, the lists of its libraries are not needed either. -->
-    <assembly.skipAssembly>false</assembly.skipAssembly>
-    <test.pages/>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>cli</artifactId></dependency>
@@ -28,14 +22,13 @@
 
   <build>
     <plugins>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- As bin/flotilla runs the simulator: pauses do not matter in virtual time, throughput does. -->
           <argLine>-Xmx1g -XX:+UseParallelGC ${test.pages} ${test.access} -Dio.netty.leakDetection.level=disabled</argLine>
-          <!-- A second JVM would have to compile the same code again. -->
-          <forkCount>1</forkCount>
         </configuration>
       </plugin>
       <plugin>
@@ -49,6 +42,7 @@
             <phase>prepare-package</phase>
             <goals><goal>clean</goal></goals>
             <configuration>
+              <skip>${packaging.skip}</skip>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
                 <fileset>
@@ -62,28 +56,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The libraries of the distribution and their licences, as their poms state them: a list for people, and one for scanners. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>license-maven-plugin</artifactId>
-        <!-- The last one that runs on Maven 3.8. -->
-        <version>2.7.1</version>
-        <executions>
-          <execution>
-            <id>third-party</id>
-            <phase>prepare-package</phase>
-            <goals><goal>add-third-party</goal></goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
-              <includedScopes>compile,runtime</includedScopes>
-              <excludedGroups>io[.]flotilla</excludedGroups>
-              <failOnMissing>true</failOnMissing>
-              <skipAddThirdParty>${assembly.skipAssembly}</skipAddThirdParty>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Maven skips this one in offline mode; the archive then lacks bom.cdx.json. -->
+      <!-- The distribution's libraries, for scanners. Maven skips this in offline mode; the archive then lacks bom.cdx.json. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -102,7 +75,7 @@
               <!-- Some jars have no licence file. The plugin brings the standard texts. -->
               <includeLicenseText>true</includeLicenseText>
               <skipAttach>true</skipAttach>
-              <skip>${assembly.skipAssembly}</skip>
+              <skip>${packaging.skip}</skip>
             </configuration>
           </execution>
         </executions>
@@ -120,6 +93,7 @@
               <outputDirectory>${project.basedir}/../broker/target</outputDirectory>
               <finalName>flotilla-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
+              <skipAssembly>${packaging.skip}</skipAssembly>
               <attach>false</attach>
               <tarLongFileMode>posix</tarLongFileMode>
               <!-- Whoever builds it, the archive is the same. -->
@@ -138,11 +112,28 @@
   </build>
 
   <profiles>
-    <!-- JVMs for other systems refuse this option. -->
+    <!-- See the parent's profile of this name. -->
     <profile>
-      <id>linux</id>
-      <activation><os><name>linux</name></os></activation>
-      <properties><test.pages>-XX:+UseTransparentHugePages</test.pages></properties>
+      <id>launcher</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions><execution><id>choose-packaging</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions><execution><id>bom</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <configuration><formats><format>dir</format></formats></configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -25,6 +25,7 @@
 
   <build>
     <plugins>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -92,6 +93,7 @@
           <execution>
             <goals><goal>shade</goal></goals>
             <configuration>
+              <skip>${packaging.skip}</skip>
               <promoteTransitiveDependencies>true</promoteTransitiveDependencies>
               <keepDependenciesWithProvidedScope>false</keepDependenciesWithProvidedScope>
               <artifactSet>
