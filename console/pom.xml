@@ -19,7 +19,7 @@
     <dependency><groupId>io.flotilla</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>schemas</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>gg.jte</groupId><artifactId>jte-runtime</artifactId><version>${jte.version}</version></dependency>
     <!-- Assets names this version too. -->

@@ -21,18 +21,10 @@
     <dependency><groupId>io.flotilla</groupId><artifactId>schemas</artifactId></dependency>
     <!-- Brings the AWS SDK for Iceberg's S3FileIO. -->
     <dependency><groupId>io.flotilla</groupId><artifactId>s3</artifactId></dependency>
-    <!-- The module schemas chooses the versions of the excluded libraries. -->
-    <dependency>
-      <groupId>org.apache.iceberg</groupId>
-      <artifactId>iceberg-core</artifactId>
-      <version>${iceberg.version}</version>
-      <exclusions>
-        <exclusion><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></exclusion>
-        <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version></dependency>
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-aws</artifactId><version>${iceberg.version}</version></dependency>
+    <!-- Iceberg's SigV4 signing and Avro's container files use it without declaring it. -->
+    <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version><scope>runtime</scope></dependency>
     <!-- Iceberg's AwsProperties does not load without it. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

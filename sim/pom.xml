@@ -22,6 +22,18 @@
 
   <build>
     <plugins>
+      <!-- Maven picks the nearest version of a library, which can be older than another shipped library needs. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>declared-versions</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration><rules><requireUpperBoundDeps/></rules></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -72,8 +84,6 @@
               <outputFormat>json</outputFormat>
               <projectType>application</projectType>
               <includeProvidedScope>false</includeProvidedScope>
-              <!-- Some jars have no licence file. The plugin brings the standard texts. -->
-              <includeLicenseText>true</includeLicenseText>
               <skipAttach>true</skipAttach>
               <skip>${packaging.skip}</skip>
             </configuration>

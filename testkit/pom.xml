@@ -83,6 +83,47 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The notices of the libraries that the jar shades. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${project.basedir}/..</directory>
+                  <includes>
+                    <include>LICENSE</include>
+                    <include>NOTICE</include>
+                    <include>licenses/avro.txt</include>
+                    <include>licenses/caffeine.txt</include>
+                    <include>licenses/error-prone.txt</include>
+                    <include>licenses/gson.txt</include>
+                    <include>licenses/itu.txt</include>
+                    <include>licenses/jackson.txt</include>
+                    <include>licenses/json-schema-validator.txt</include>
+                    <include>licenses/kotlin.txt</include>
+                    <include>licenses/netty.txt</include>
+                    <include>licenses/netty-tcnative.txt</include>
+                    <include>licenses/nimbus-jose-jwt.txt</include>
+                    <include>licenses/okio.txt</include>
+                    <include>licenses/pcollections.txt</include>
+                    <include>licenses/prometheus.txt</include>
+                    <include>licenses/protobuf.txt</include>
+                    <include>licenses/re2j.txt</include>
+                    <include>licenses/wire.txt</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Frameworks pin library versions: Spring Boot 3 has Netty 4.1, and the broker needs 4.2. So the jar holds its own
            renamed copies. The compression codecs bind native code by class name and cannot be renamed. -->
       <plugin>

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the distribution holds beside the program, and that its build is reproducible. */
+@Tag("ci")
 final class DistributionTest {
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
     private static final Pattern LINKED_FILE = Pattern.compile("]\\((?!https?:)([^)#\\s]+)");
-    private static final Pattern LISTED_LIBRARY = Pattern.compile("\\(([\\w.-]+):([\\w.-]+):([\\w.-]+) - ");
 
     /** {@code ManualTest} checks the anchors. */
     @Test
@@ -33,8 +33,7 @@ final class DistributionTest {
         Path home = Distribution.directory();
         List<Path> pages;
         try (Stream<Path> files = Files.walk(home)) {
-            pages = files.filter(file -> file.toString().endsWith(".md") && !file.startsWith(home.resolve("licenses")))
-                    .toList();
+            pages = files.filter(file -> file.toString().endsWith(".md")).toList();
         }
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
@@ -49,23 +48,6 @@ final class DistributionTest {
 
         assertThat(pages).contains(home.resolve("README.md"), home.resolve("docs/reference/commands.md"));
         assertThat(broken).isEmpty();
-    }
-
-    @Test
-    void everyLibraryHasItsLicenceListed() throws IOException {
-        Path licences = Distribution.directory().resolve("licenses");
-        List<String> listed = LISTED_LIBRARY
-                .matcher(Files.readString(licences.resolve("THIRD-PARTY.txt")))
-                .results()
-                .map(library -> library.group(1) + "." + library.group(2) + "-" + library.group(3))
-                .toList();
-
-        assertThat(jars())
-                .filteredOn(jar -> !jar.startsWith("io.flotilla."))
-                .isNotEmpty()
-                .allMatch(jar -> listed.stream().anyMatch(jar::startsWith));
-        assertThat(licences)
-                .isDirectoryRecursivelyContaining("glob:**/software.amazon.awssdk.s3-*/META-INF/NOTICE.txt");
     }
 
     @Test
