@@ -13,11 +13,13 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import kafka.docker.KafkaDockerWrapper$;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Random values of a variable, against the properties file that the wrapper in Kafka's image writes for them. */
+@Tag("ci")
 class KafkaImageVariablesTest {
     private static final String VARIABLE = "KAFKA_SSL_KEY_PASSWORD";
     private static final List<String> PIECES = List.of(

@@ -37,7 +37,8 @@ final class AdminGroupsTest {
     @Test
     void aGroupIsListedAndDescribed(Clients clients) throws Exception {
         clients.createTopic("described", 2);
-        Map<String, Object> settings = Map.of("client.id", "reader", "group.instance.id", "instance");
+        Map<String, Object> settings =
+                Map.of("client.id", "reader", "group.instance.id", "instance", "heartbeat.interval.ms", 300);
         try (Admin admin = clients.admin();
                 PollingMember member = PollingMember.of(clients, "described", "described", settings)) {
             Await.until("it has both partitions", () -> member.assignment().size() == 2);

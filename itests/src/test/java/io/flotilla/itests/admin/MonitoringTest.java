@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Holds the dashboard and the alert rules in {@code deploy} against real scrapes, with Prometheus' own query engine. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class MonitoringTest {
     private static final Path DASHBOARD = Path.of("../deploy/grafana/flotilla.json");

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code flotilla group}, and {@code consume} as a member, on a real cluster. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class GroupCommandsTest {
     private final Clients clients;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Kafka's own command-line tools, each in a JVM of its own as its script runs it; what they print is checked. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class KafkaToolsTest {
     private static final String TOOLS = "org.apache.kafka.tools.";

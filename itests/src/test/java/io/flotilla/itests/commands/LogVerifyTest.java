@@ -12,10 +12,12 @@ import io.flotilla.log.inspect.Verifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** {@code flotilla log verify} on the directories of brokers at work, whose files change while they are read. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class LogVerifyTest {
     @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.client.admin.Transactions;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.CommittedReader;
 import io.flotilla.itests.harness.KafkaTools;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** {@code kafka-transactions} and {@code flotilla transaction} on a transaction that a producer leaves open. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class TransactionToolsTest {
     @Test
@@ -105,11 +107,6 @@ final class TransactionToolsTest {
     }
 
     private static String flotilla(Clients clients, String... words) {
-        return KafkaTools.tool("io.flotilla.cli.Flotilla")
-                .and(words)
-                .and("--bootstrap", clients.bootstrap())
-                .run()
-                .orFail()
-                .output();
+        return new Cli(clients).out(String.join(" ", words));
     }
 }

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.openqa.selenium.By;
 
 /** Uses the web console of three secured brokers in one Chromium. Broker 2's console is read-only, and the last test kills broker 3. */
+@Tag("ci")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleBrowserTest {
     private static final String MARKUP = "<img id=injected src=x>\"'&amp;</script>";

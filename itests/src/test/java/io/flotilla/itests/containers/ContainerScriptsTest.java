@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** What the scripts of the container image make of a user's properties, with their absolute paths moved under a directory. */
+@Tag("ci")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the scripts use the image's bash 4 and GNU tools")
 class ContainerScriptsTest {
     private final Path root = TestDirectory.empty("container-scripts");

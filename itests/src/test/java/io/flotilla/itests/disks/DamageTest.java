@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
  * A byte of a stored batch has changed, with good batches after it: no interrupted write explains that. It is served to nobody,
  * kept aside, and repaired from other replicas, without anybody's help.
  */
+@Tag("ci")
 final class DamageTest {
     private static final int DAMAGED_BROKER = 2;
     private static final int BATCHES = 40;

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disks without space refuse records and nothing else, and all goes on by itself once there is space again. */
+@Tag("ci")
 class DiskFullTest {
     private static final TopicPartition PARTITION = new TopicPartition("full", 0);
     private static final int BEFORE = 50;

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** kafkajs, an implementation of its own in JavaScript. Installed once into {@code target/clients}, as the build script does, too. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class KafkaJsTest {
     @BeforeAll

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** kafka-python, an implementation of its own in pure Python that speaks older versions of the protocol. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class KafkaPythonTest {
     @BeforeAll

@@ -19,9 +19,11 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kafka's clients and an operator meet coordinators with little memory. */
+@Tag("ci")
 class CoordinatorHeapTest {
     private static final int PATIENT_MS = 30_000;
     private static final int IMPATIENT_MS = 1_000;

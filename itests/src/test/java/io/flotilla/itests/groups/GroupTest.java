@@ -94,8 +94,10 @@ final class GroupTest {
     @Test
     void aStaticMemberComesBackWithoutARebalance(Clients clients) throws Exception {
         clients.createTopic("static", 2);
-        Map<String, Object> first = Map.of("group.instance.id", "one", "session.timeout.ms", 45_000);
-        Map<String, Object> second = Map.of("group.instance.id", "two", "session.timeout.ms", 45_000);
+        Map<String, Object> first =
+                Map.of("group.instance.id", "one", "session.timeout.ms", 45_000, "heartbeat.interval.ms", 300);
+        Map<String, Object> second =
+                Map.of("group.instance.id", "two", "session.timeout.ms", 45_000, "heartbeat.interval.ms", 300);
         try (PollingMember stays = PollingMember.of(clients, "static", "static", first)) {
             Set<String> had;
             int revocations;

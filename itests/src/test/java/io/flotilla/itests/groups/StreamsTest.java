@@ -12,21 +12,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Kafka Streams counts words: with a repartition topic, whose records it deletes, and a changelog, from which it restores its state. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class StreamsTest {
     private static final int PARTITIONS = 3;
@@ -58,7 +60,8 @@ final class StreamsTest {
                         return totals.equals(expected);
                     });
                 } finally {
-                    application.close();
+                    application.close(
+                            CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
                 }
             }
         }
@@ -95,8 +98,6 @@ final class StreamsTest {
         settings.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         settings.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
         settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 100);
-        // It does not leave its group when it ends, so another one starts after this time.
-        settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 6000);
         StreamsBuilder words = new StreamsBuilder();
         words.<String, String>stream("lines")
                 .flatMapValues(line -> Arrays.asList(line.split(" ")))

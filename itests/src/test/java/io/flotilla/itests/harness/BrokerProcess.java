@@ -25,6 +25,9 @@ public final class BrokerProcess {
             ? new String[0]
             : new String[] {"--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"};
 
+    /** Starts a JVM faster. The tests' own JVM still verifies the bytecode that it loads. */
+    static final String[] NO_VERIFICATION = {"-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"};
+
     /** Measurements turn it off, as it takes more time than what is measured. */
     private static final String LEAK_DETECTION = System.getProperty("flotilla.leaks", "paranoid");
 
@@ -38,6 +41,7 @@ public final class BrokerProcess {
 
     private final Path home;
     private final Site site;
+    private final List<String> presentClasses = ClassArchive.options();
     private Release release = Release.PRESENT;
     private Process process;
     private boolean wanted;
@@ -118,9 +122,10 @@ public final class BrokerProcess {
         if (PRETOUCHED_MB > 0) {
             words.addAll(List.of("-Xms" + PRETOUCHED_MB + "m", "-XX:+AlwaysPreTouch"));
         }
+        words.addAll(List.of(NO_VERIFICATION));
         words.addAll(List.of(NATIVE_ACCESS));
         words.addAll(jvmOptions);
-        words.addAll(release.equals(Release.PRESENT) ? ClassArchive.OPTIONS : List.of("-cp", release.classPath()));
+        words.addAll(release.equals(Release.PRESENT) ? presentClasses : List.of("-cp", release.classPath()));
         words.addAll(List.of(
                 "io.flotilla.broker.cli.Flotilla",
                 "start",

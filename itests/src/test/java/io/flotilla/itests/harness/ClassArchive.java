@@ -7,14 +7,25 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** An archive of a broker's classes, written on first use. It saves each broker process a third of the CPU time of its start. */
+/** An archive of a broker's classes. It saves each broker process a third of the CPU time of its start. */
 public final class ClassArchive {
-    /** Java's options for this JVM's class path: with the archive, or without where none could be written. */
-    public static final List<String> OPTIONS = options();
+    /** Writing the archive costs about as much as it saves this many processes, so the first ones run without it. */
+    private static final int BREAK_EVEN = 8;
+
+    private static int processes;
+    private static List<String> options = List.of("-cp", Release.PRESENT.classPath());
 
     private ClassArchive() {}
 
-    private static List<String> options() {
+    /** Java's options for one more process with this JVM's class path. One call takes seconds, because it writes the archive. */
+    public static synchronized List<String> options() {
+        if (processes++ == BREAK_EVEN) {
+            options = write();
+        }
+        return options;
+    }
+
+    private static List<String> write() {
         String classPath = Release.PRESENT.classPath();
         // Only the JVMs that Maven forks start enough brokers to pay for it.
         if (System.getProperty(Fork.PROPERTY) == null) {

@@ -111,7 +111,10 @@ public final class Clients {
                     .toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            return poll(consumer, count);
+            List<ConsumerRecord<String, String>> records = poll(consumer, count);
+            // A plain close waits for the fetch in flight.
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+            return records;
         }
     }
 

@@ -1,10 +1,10 @@
 package io.flotilla.itests.harness;
 
-/** Maven runs up to two test JVMs at a time, which must share no port and no directory. */
+/** Maven runs several test JVMs at a time, which must share no port and no directory. */
 final class Fork {
     static final String PROPERTY = "flotilla.fork";
 
-    /** Which of them this is: 1 or 2. */
+    /** Which of them this is: 1 to 4. */
     static final int NUMBER = Integer.getInteger(PROPERTY, 1);
 
     private Fork() {}

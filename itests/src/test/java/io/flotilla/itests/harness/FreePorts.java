@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -13,18 +14,19 @@ import java.util.stream.IntStream;
  * port of a broker that is down for a while. Each {@link Fork} has a range of its own.
  */
 public final class FreePorts {
-    private static final int PER_FORK = 6_000;
+    private static final int PER_FORK = 3_000;
     private static final int FIRST = 20_000 + (Fork.NUMBER - 1) * PER_FORK;
     private static final int LAST = FIRST + PER_FORK - 1;
+
+    /** Each search continues the last one, whose caller may not have bound its ports yet. */
+    private static final AtomicInteger NEXT = new AtomicInteger(new Random().nextInt(PER_FORK));
 
     private FreePorts() {}
 
     public static int[] find(int count) {
-        int span = LAST - FIRST + 1;
-        int start = new Random().nextInt(span);
         List<Integer> found = new ArrayList<>();
-        for (int i = 0; i < span && found.size() < count; i++) {
-            int port = FIRST + (start + i) % span;
+        for (int i = 0; i < PER_FORK && found.size() < count; i++) {
+            int port = FIRST + NEXT.getAndIncrement() % PER_FORK;
             if (isFree(port)) {
                 found.add(port);
             }

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -58,6 +59,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * What a broken or hostile client sends: answered with Kafka's error where Kafka answers, the connection closed where Kafka
  * closes it, and everybody else served as before.
  */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class BadInputTest {
     private static final String TOPIC = "bad-input";

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
@@ -159,6 +160,7 @@ final class ConsumerTest {
                         Clients.poll(consumer, 1).get(0);
                 assertThat(record.value()).isEqualTo("value" + i);
             }
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
         }
     }
 

@@ -15,10 +15,12 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What was done through one broker is seen through every other one at once. */
+@Tag("ci")
 @ExtendWith(SharedCluster.class)
 final class LinearizableTest {
     private static final int ROUNDS = 20;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Java consumers that say in which rack they are (KIP-392), with three brokers in a rack each, whose leaders hold leases. */
+@Tag("ci")
 final class NearestReplicaTest {
     private static final int RECORDS = 2_000;
     private static final String VALUE = "x".repeat(5_000);

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
  * Partitions on the move between four real brokers, through Kafka's Admin client and its command-line tool. How long
  * acknowledgements stayed away is printed, before the move and with it; only the insane fails, for machines differ.
  */
+@Tag("ci")
 final class ReassignmentTest {
     /** How many partitions are moved under load; {@code -Dflotilla.reassign.partitions=100} for the real thing. */
     private static final int PARTITIONS = Integer.getInteger("flotilla.reassign.partitions", 20);
@@ -72,7 +73,7 @@ final class ReassignmentTest {
             Load load = new Load(clients, "moved", PARTITIONS, PER_SECOND);
             try (load) {
                 load.start();
-                Thread.sleep(3_000);
+                awaitAcknowledged(load);
                 System.out.printf(
                         "before, longest gap %d ms%n", load.longestGap().toMillis());
                 long start = System.nanoTime();
@@ -90,7 +91,7 @@ final class ReassignmentTest {
                 awaitNoReassignments(admin);
                 System.out.printf(
                         "cancelled, longest gap %d ms%n", load.longestGap().toMillis());
-                Thread.sleep(1_000);
+                awaitAcknowledged(load);
             }
             assertThat(load.failures()).isEmpty();
             assertThat(replicas(admin, "moved"))
@@ -183,6 +184,11 @@ final class ReassignmentTest {
         assertThat(withPlan.and("--cancel").run().orFail().output())
                 .contains("Successfully cancelled partition reassignment for: tool-moved-0");
         assertThat(tool.and("--list").run().orFail().output()).contains("No partition reassignments found.");
+    }
+
+    private static void awaitAcknowledged(Load load) {
+        int enough = load.acknowledged().size() + PER_SECOND;
+        Await.until("more records are acknowledged", () -> load.acknowledged().size() >= enough);
     }
 
     private static void create(String topic, int partitions, List<Integer> replicas) throws Exception {

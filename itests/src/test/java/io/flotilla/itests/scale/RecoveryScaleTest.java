@@ -11,6 +11,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * asserted. Run it alone with {@code mvn verify -Dflotilla.recovery=1024 -Dtest=RecoveryScaleTest
  * -Dsurefire.failIfNoSpecifiedTests=false}; the number is how many megabytes the partitions hold in all.
  */
+@Tag("ci")
 @EnabledIfSystemProperty(named = "flotilla.recovery", matches = "[0-9]+", disabledReason = "a measurement, not a check")
 final class RecoveryScaleTest {
     private static final int MEGABYTES = Integer.getInteger("flotilla.recovery", 1024);

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * What thousands of partitions cost on three brokers: measured and printed, not asserted, as it depends on the machine. Run
  * it alone with {@code mvn verify -Dflotilla.scale=2000 -Dtest=ScaleTest -Dsurefire.failIfNoSpecifiedTests=false}.
  */
+@Tag("ci")
 @EnabledIfSystemProperty(named = "flotilla.scale", matches = "[0-9]+", disabledReason = "a measurement, not a check")
 final class ScaleTest {
     private static final int PARTITIONS = Integer.getInteger("flotilla.scale", 2000);

@@ -214,7 +214,7 @@ final class KeycloakTest {
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC")
                 .and(BrokerProcess.NATIVE_ACCESS)
-                .and(ClassArchive.OPTIONS.toArray(String[]::new))
+                .and(ClassArchive.options().toArray(String[]::new))
                 .and("io.flotilla.broker.cli.Flotilla")
                 .and(Command.split(arguments));
     }

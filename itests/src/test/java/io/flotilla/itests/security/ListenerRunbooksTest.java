@@ -33,6 +33,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applies the manual's remedies for expiring certificates, leaked connections and settings without effect. */
+@Tag("ci")
 class ListenerRunbooksTest {
     private static final Authority ROOT = Authority.root(Kind.P_256);
     private static final Duration YEAR = Duration.ofDays(365);

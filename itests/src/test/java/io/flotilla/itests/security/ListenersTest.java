@@ -43,11 +43,13 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Named listeners. Brokers 1 and 2 vote and have all listeners; broker 3 has only the internal one. */
+@Tag("ci")
 class ListenersTest {
     private static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
     private static final String TOPIC = "orders";

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real clients log in with passwords over SASL_SSL. */
+@Tag("ci")
 final class SaslTest {
     private static SaslBroker broker;
 

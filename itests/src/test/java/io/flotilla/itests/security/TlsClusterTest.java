@@ -52,9 +52,11 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three brokers that know each other by certificate on INTERNAL, and serve clients on EXTERNAL. Only the client certificate maps to a super user. */
+@Tag("ci")
 final class TlsClusterTest {
     private static final int[] PORTS = FreePorts.find(6);
     private static final List<Broker> BROKERS = new ArrayList<>();

@@ -48,6 +48,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both ends of a TLS connection on loopback, with each engine and each format of keys. */
+@Tag("ci")
 final class TlsNetworkTest {
     private static final int MAX_FRAME = 16 << 20;
     private static final String KEYSTORE = "ssl.keystore.location";

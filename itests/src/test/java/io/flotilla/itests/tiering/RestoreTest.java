@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Restores between clusters of one broker that share a directory as their object store. */
+@Tag("ci")
 final class RestoreTest {
     private static final TopicPartition FIRST = new TopicPartition(NAME, 0);
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One broker loses its disk, and returns with the same properties, its cluster id included. A directory is the object store. */
+@Tag("ci")
 final class ClusterRestoreTest {
     private static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk";
 

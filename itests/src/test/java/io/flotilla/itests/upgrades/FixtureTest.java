@@ -27,10 +27,12 @@ import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The present code opens a data directory of every format version and serves all of it. {@link FixtureWriter} wrote them. */
+@Tag("ci")
 final class FixtureTest {
     static final Path FIXTURES = Path.of("src", "test", "resources", "fixtures");
 
