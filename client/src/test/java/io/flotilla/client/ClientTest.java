@@ -188,7 +188,8 @@ class ClientTest {
         try (FakeKafka kafka = new FakeKafka().topic("t", 1);
                 KafkaClient client = KafkaClient.connect(kafka.bootstrap(), TIMEOUT_MS)) {
             long start = System.nanoTime();
-            new Fetcher(client, List.of("t"), Isolation.READ_UNCOMMITTED).poll((partition, record) -> true);
+            new Fetcher(client, List.of("t"), Isolation.READ_UNCOMMITTED)
+                    .poll((partition, record) -> true, warning -> {});
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(100));
         }
     }

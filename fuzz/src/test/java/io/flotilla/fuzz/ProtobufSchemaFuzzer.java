@@ -60,6 +60,6 @@ public final class ProtobufSchemaFuzzer {
     }
 
     static ProtobufSchema parse(String text) throws InvalidSchemaException {
-        return ProtobufSchema.parse(new SchemaSource(SchemaType.PROTOBUF, text), SchemaLimits.DEFAULT);
+        return ProtobufSchema.parse(new SchemaSource(SchemaType.PROTOBUF, text), SchemaLimits.DEFAULT, true);
     }
 }

@@ -291,7 +291,7 @@ class AbortFilesTest extends TransactionalLog {
         writeSpanningAbort();
         fixture.closeAndReopen();
         List<Fact> facts = new ArrayList<>();
-        new Dump(fixture.disk, false, facts::add).file(file(6));
+        new Dump(fixture.disk, false, (dumped, record) -> false, facts::add).file(file(6));
         assertThat(facts.get(1).fields()).containsEntry("firstOffset", 0L).containsEntry("markerOffset", 6L);
 
         List<Problem> problems = new ArrayList<>();

@@ -54,7 +54,7 @@ class AcceptedLossesTest extends RecoveryFixture {
     /** Timestamps of all good records that are in the log or kept beside it: the first has 0, the next 1. */
     private Set<Long> kept() throws IOException {
         Set<Long> kept = new TreeSet<>();
-        new Dump(fixture.disk, false, fact -> {
+        new Dump(fixture.disk, false, (dumped, record) -> false, fact -> {
                     if (fact.kind().equals("batch")
                             && fact.fields().get("valid").equals(true)) {
                         kept.add(((Instant) fact.fields().get("maxTimestamp")).toEpochMilli());

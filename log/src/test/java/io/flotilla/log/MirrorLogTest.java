@@ -189,7 +189,7 @@ class MirrorLogTest extends TransactionalLog {
         commitAll();
         fixture.closeAndReopen();
         List<Fact> facts = new ArrayList<>();
-        new Dump(fixture.disk, true, facts::add).directory(fixture.path());
+        new Dump(fixture.disk, true, (dumped, record) -> false, facts::add).directory(fixture.path());
         assertThat(facts)
                 .filteredOn(fact -> Long.valueOf(1).equals(fact.fields().get("promotedAt")))
                 .extracting(fact -> fact.kind() + " " + fact.fields().get("sourceClusterId"))

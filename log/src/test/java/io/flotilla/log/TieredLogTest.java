@@ -158,7 +158,7 @@ class TieredLogTest {
         Manifest manifest = tier();
         leader.close();
         List<Fact> facts = new ArrayList<>();
-        new Dump(leader.disk, false, facts::add).directory(LogFixture.ROOT);
+        new Dump(leader.disk, false, (dumped, record) -> false, facts::add).directory(LogFixture.ROOT);
 
         assertThat(facts).extracting(fact -> fact.fields().get("change")).contains("uploaded", "local-start");
         assertThat(facts)

@@ -178,7 +178,7 @@ class TransactionLogTest extends TransactionalLog {
         write(8, "b", "2");
         roll();
         List<Fact> facts = new ArrayList<>();
-        new Dump(fixture.disk, true, facts::add).directory(fixture.path());
+        new Dump(fixture.disk, true, (dumped, record) -> false, facts::add).directory(fixture.path());
         assertThat(facts).filteredOn(fact -> fact.kind().equals("record")).hasSize(2);
         assertThat(facts).anySatisfy(fact -> assertThat(fact.fields())
                 .containsEntry("baseOffset", 1L)

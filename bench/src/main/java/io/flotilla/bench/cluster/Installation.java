@@ -59,10 +59,6 @@ public record Installation(Path home, Path java, Path other, String otherOptions
                 .orElse("");
     }
 
-    public Path docs() {
-        return home.resolve("docs");
-    }
-
     /** The JDK's tool for talking to running JVMs. */
     public Path jcmd() {
         return java.resolveSibling("jcmd");

@@ -32,4 +32,11 @@ public final class CoordinatorException extends RuntimeException {
         }
         throw new CompletionException(cause);
     }
+
+    /** Refuses the request with INVALID_REQUEST unless it is valid. */
+    public static void require(boolean valid, String message) {
+        if (!valid) {
+            throw new CoordinatorException(ErrorCode.INVALID_REQUEST, message);
+        }
+    }
 }

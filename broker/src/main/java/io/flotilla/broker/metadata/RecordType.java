@@ -33,7 +33,6 @@ import io.flotilla.wire.message.ClusterVotersRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 
 /**
  * The records of the metadata log and how they are written:
@@ -146,10 +145,7 @@ public enum RecordType {
         for (RecordType type : TYPES) {
             if (type.messageClass == message.getClass()) {
                 byte[] key = {(byte) (type.number >> 8), (byte) type.number};
-                byte[] value = new byte[Short.BYTES + message.size(type.version)];
-                ByteBuf out = Unpooled.wrappedBuffer(value).clear();
-                message.write(out.writeShort(type.version), type.version);
-                return new MachineRecord(key, value);
+                return new MachineRecord(key, MachineRecord.encode(type.version, message, type.version));
             }
         }
         throw new IllegalArgumentException(message.getClass() + " is not a record of the metadata log");

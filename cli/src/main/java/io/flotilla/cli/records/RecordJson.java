@@ -112,12 +112,10 @@ final class RecordJson {
         }
     }
 
-    /** @throws IllegalArgumentException if the line is not a record; the message says why */
-    static NewRecord read(byte[] line) {
-        return read(line, Set.of());
-    }
-
-    /** @param encoded which of {@code key} and {@code value} to return as JSON */
+    /**
+     * @param encoded which of {@code key} and {@code value} to return as JSON
+     * @throws IllegalArgumentException if the line is not a record; the message says why
+     */
     static NewRecord read(byte[] line, Set<String> encoded) {
         return parse(line, encoded, RecordJson::record);
     }

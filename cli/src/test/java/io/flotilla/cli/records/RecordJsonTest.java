@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +36,7 @@ class RecordJsonTest {
                     false,
                     out);
 
-            NewRecord read = RecordJson.read(out.toByteArray());
+            NewRecord read = RecordJson.read(out.toByteArray(), Set.of());
 
             assertThat(out.toString(UTF_8)).hasLineCount(1);
             assertThat(read.key()).isEqualTo(key);
@@ -53,7 +54,7 @@ class RecordJsonTest {
             {"value": 1.50}                           | 1.50
             """)
     void aValueThatIsNotAStringStaysAsWritten(String line, String value) {
-        assertThat(RecordJson.read(line.getBytes(UTF_8)).value()).isEqualTo(value.getBytes(UTF_8));
+        assertThat(RecordJson.read(line.getBytes(UTF_8), Set.of()).value()).isEqualTo(value.getBytes(UTF_8));
     }
 
     @ParameterizedTest
@@ -71,7 +72,7 @@ class RecordJsonTest {
             {"value": 1, "headers": [{}]}    | headers must be an array
             """)
     void saysWhatIsWrongWithALine(String line, String message) {
-        assertThatThrownBy(() -> RecordJson.read(line.getBytes(UTF_8)))
+        assertThatThrownBy(() -> RecordJson.read(line.getBytes(UTF_8), Set.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
     }

@@ -30,10 +30,6 @@ public record Excerpt(byte[] head, int size, @Nullable Origin schema) {
             int storedBytes,
             @Nullable String problem) {}
 
-    public Excerpt(byte[] head, int size) {
-        this(head, size, null);
-    }
-
     /** Copies at most {@code maxBytes}; returns null for null. */
     public static @Nullable Excerpt of(@Nullable ByteBuf bytes, @Nullable Decoded decoded, int maxBytes) {
         if (bytes == null) {

@@ -81,12 +81,10 @@ public final class Fetcher {
         return directory;
     }
 
-    /** Asks the next leader, and hands over what came until the handler has enough. It may take its time: nothing is open then. */
-    public void poll(RecordHandler handler) {
-        poll(handler, warning -> {});
-    }
-
-    /** Like {@link #poll(RecordHandler)}, and warns once if records wait for the object store. */
+    /**
+     * Asks the next leader, and hands over what came until the handler has enough. It may take its time: nothing is open then.
+     * Warns once if records wait for the object store.
+     */
     public void poll(RecordHandler handler, Consumer<String> warnings) {
         if (isDone()) {
             KafkaClient.pause(WAIT_MS);

@@ -2,7 +2,6 @@ package io.flotilla.console.web;
 
 import io.flotilla.client.ClientException;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +36,5 @@ public record Part<T>(@Nullable T found, String problem, boolean denied) {
 
     public T orElse(T fallback) {
         return found == null ? fallback : found;
-    }
-
-    public <U> Part<U> map(Function<T, U> mapping) {
-        return new Part<>(found == null ? null : mapping.apply(found), problem, denied);
     }
 }

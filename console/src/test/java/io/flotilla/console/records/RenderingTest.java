@@ -35,7 +35,7 @@ class RenderingTest {
 
     @Test
     void bytesThatAreNoTextBecomeHex() {
-        Excerpt binary = new Excerpt(new byte[] {0, 'A', -1}, 3);
+        Excerpt binary = new Excerpt(new byte[] {0, 'A', -1}, 3, null);
         assertThat(Rendering.TEXT.inline(binary)).isEqualTo("0x0041ff");
         assertThat(Rendering.JSON.block(binary)).isEqualTo("000000  00 41 ff" + " ".repeat(41) + ".A.");
     }
@@ -46,6 +46,6 @@ class RenderingTest {
 
     private static Excerpt head(String text, int bytes) {
         byte[] all = text.getBytes(UTF_8);
-        return new Excerpt(Arrays.copyOf(all, bytes), all.length);
+        return new Excerpt(Arrays.copyOf(all, bytes), all.length, null);
     }
 }

@@ -129,7 +129,8 @@ final class TopicSettingsTest {
             Path directory = cluster.data(1).resolve(topic + "-0");
             Await.untilAsserted(() -> {
                 List<Object> found = new ArrayList<>();
-                new Dump(new JdkFileSystem(), false, fact -> noteCompression(fact, found)).directory(directory);
+                new Dump(new JdkFileSystem(), false, (dumped, record) -> false, fact -> noteCompression(fact, found))
+                        .directory(directory);
                 assertThat(found).hasSize(2).containsOnly(wanted.equals("uncompressed") ? "none" : wanted);
             });
         }

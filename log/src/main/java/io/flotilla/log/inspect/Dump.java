@@ -54,13 +54,9 @@ public final class Dump {
 
     /**
      * @param records also say what is in the batches of records
+     * @param isSecret whether to hide the value of a record of a file
      * @param out is given each fact
      */
-    public Dump(FileSystem files, boolean records, Consumer<Fact> out) {
-        this(files, records, (file, record) -> false, out);
-    }
-
-    /** Like the shorter form, but hides the value of each record of a file for which {@code isSecret} holds. */
     public Dump(FileSystem files, boolean records, BiPredicate<Path, Record> isSecret, Consumer<Fact> out) {
         this.isSecret = isSecret;
         this.files = files;

@@ -25,8 +25,6 @@ final class TornWrite {
     private static final int SECTOR = 512;
     /** The CRC covers a batch from its attributes on. */
     private static final int CHECKED_FROM = 21;
-    /** What the length field says does not include base offset and length. */
-    private static final int LENGTH_COUNTS_FROM = 12;
 
     private static final int PIECE_BYTES = 64 << 10;
 

@@ -32,7 +32,7 @@ class DumpTest {
 
     private void dump(boolean records) throws IOException {
         facts.clear();
-        new Dump(fixture.disk, records, facts::add).directory(LogFixture.ROOT);
+        new Dump(fixture.disk, records, (dumped, record) -> false, facts::add).directory(LogFixture.ROOT);
     }
 
     private void write() throws IOException {

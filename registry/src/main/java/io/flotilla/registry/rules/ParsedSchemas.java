@@ -61,11 +61,6 @@ public final class ParsedSchemas {
     /** Comparing with a digest needs no parsed schema. */
     private final Map<Form, Cache<Content, String>> digests = new EnumMap<>(Form.class);
 
-    /** For a cluster without older brokers. */
-    public ParsedSchemas(SchemaLimits limits) {
-        this(limits, () -> Integer.MAX_VALUE);
-    }
-
     public ParsedSchemas(SchemaLimits limits, IntSupplier formatVersion) {
         this.limits = limits;
         this.formatVersion = formatVersion;

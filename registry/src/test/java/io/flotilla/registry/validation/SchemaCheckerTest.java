@@ -68,8 +68,8 @@ class SchemaCheckerTest {
     };
 
     private final RecentState recent = new RecentState(this::read, clock);
-    private final SchemaChecker checker =
-            new SchemaChecker(recent, new ParsedSchemas(SchemaLimits.DEFAULT), clock, pool::add, 1);
+    private final SchemaChecker checker = new SchemaChecker(
+            recent, new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE), clock, pool::add, 1);
     private SchemaValidation settings = new SchemaValidation(null, TOPIC_NAME, false);
     private Compression compression = Compression.NONE;
 
@@ -245,7 +245,8 @@ class SchemaCheckerTest {
 
     @Test
     void aTableLearnsThatASchemaIsUnknownOnlyFromACurrentRegistry() {
-        StoredSchemas stored = new StoredSchemas(recent, new ParsedSchemas(SchemaLimits.DEFAULT), clock, pool::add);
+        StoredSchemas stored = new StoredSchemas(
+                recent, new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE), clock, pool::add);
         IntFunction<CompletableFuture<Boolean>> isKnown = id -> {
             var found = stored.find("t", new SchemaId.Id(id), clock.nanoTime());
             run();

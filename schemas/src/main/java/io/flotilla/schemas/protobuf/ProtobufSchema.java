@@ -48,12 +48,10 @@ public final class ProtobufSchema implements Schema {
         this.needsFormat5 = needsFormat5;
     }
 
-    /** Parses {@code .proto} text or a base64 {@code FileDescriptorProto}. Both forms of one schema have the same {@link #text}. */
-    public static ProtobufSchema parse(SchemaSource source, SchemaLimits limits) throws InvalidSchemaException {
-        return parse(source, limits, true);
-    }
-
-    /** Unless {@code strict}, accepts mistakes that do not affect data, such as the use of a reserved number. */
+    /**
+     * Parses {@code .proto} text or a base64 {@code FileDescriptorProto}. Both forms of one schema have the same {@link #text}.
+     * Unless {@code strict}, accepts mistakes that do not affect data, such as the use of a reserved number.
+     */
     public static ProtobufSchema parse(SchemaSource source, SchemaLimits limits, boolean strict)
             throws InvalidSchemaException {
         try {

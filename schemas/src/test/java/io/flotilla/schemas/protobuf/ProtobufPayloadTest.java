@@ -176,7 +176,8 @@ class ProtobufPayloadTest {
     void boundsWhatDecodingAllocates() throws Exception {
         ProtobufSchema schema = ProtobufSchema.parse(
                 Protos.source(PROTO3 + "message M { repeated M m = 1; string s = 2; }"),
-                new SchemaLimits(1000, 10, 1, 500));
+                new SchemaLimits(1000, 10, 1, 500),
+                true);
 
         schema.validate(hex("00" + "0a00".repeat(100)));
         assertThatThrownBy(() -> schema.decode(hex("00" + "0a00".repeat(100)))).hasMessageContaining("too many values");

@@ -19,7 +19,7 @@ final class Protos {
     private Protos() {}
 
     static ProtobufSchema parse(String text, Reference... references) throws InvalidSchemaException {
-        return ProtobufSchema.parse(source(text, references), SchemaLimits.DEFAULT);
+        return ProtobufSchema.parse(source(text, references), SchemaLimits.DEFAULT, true);
     }
 
     static SchemaSource source(String text, Reference... references) {

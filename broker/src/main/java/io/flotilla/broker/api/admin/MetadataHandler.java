@@ -53,11 +53,6 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
     private final AuditLog audit;
 
     /** @param autoCreate whether topics are created for clients that allow it ({@code auto.create.topics.enable}) */
-    public MetadataHandler(ClusterView cluster, TopicCreator creator, boolean autoCreate) {
-        this(cluster, creator, autoCreate, AuditLog.OFF);
-    }
-
-    /** Like the shorter form, and records who had topics created. */
     public MetadataHandler(ClusterView cluster, TopicCreator creator, boolean autoCreate, AuditLog audit) {
         this.audit = audit;
         this.cluster = cluster;

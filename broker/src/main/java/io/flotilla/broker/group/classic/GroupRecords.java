@@ -1,15 +1,15 @@
 package io.flotilla.broker.group.classic;
 
+import static io.flotilla.broker.coordinator.MachineRecord.encode;
+
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.wire.message.GroupMetadataKey;
 import io.flotilla.wire.message.GroupMetadataValue;
-import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.OffsetCommitKey;
 import io.flotilla.wire.message.OffsetCommitValue;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -145,13 +145,5 @@ public final class GroupRecords {
                 .partition(partition)
                 .build();
         return encode(OFFSET_TYPE, key, KEY_VERSION);
-    }
-
-    private static byte[] encode(short prefix, Message message, short version) {
-        byte[] bytes = new byte[Short.BYTES + message.size(version)];
-        ByteBuf out = Unpooled.wrappedBuffer(bytes).writerIndex(0);
-        out.writeShort(prefix);
-        message.write(out, version);
-        return bytes;
     }
 }

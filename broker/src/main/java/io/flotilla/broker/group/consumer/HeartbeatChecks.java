@@ -1,5 +1,7 @@
 package io.flotilla.broker.group.consumer;
 
+import static io.flotilla.broker.coordinator.CoordinatorException.require;
+
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.assignor.Assignor;
 import io.flotilla.broker.group.membership.StaticMembers;
@@ -59,11 +61,5 @@ final class HeartbeatChecks {
 
     private static void requireText(String field, @Nullable String value) {
         require(value == null || !value.isBlank(), field + " can't be empty.");
-    }
-
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw new CoordinatorException(ErrorCode.INVALID_REQUEST, message);
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.flotilla.broker.group.share;
 
+import static io.flotilla.broker.coordinator.CoordinatorException.require;
+
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.Delivery;
 import io.flotilla.broker.coordinator.FollowUp;
@@ -105,12 +107,6 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         require(
                 request.memberEpoch() != 0 || (topics != null && !topics.isEmpty()),
                 "A joining member must subscribe to a topic.");
-    }
-
-    private static void require(boolean valid, String message) {
-        if (!valid) {
-            throw new CoordinatorException(ErrorCode.INVALID_REQUEST, message);
-        }
     }
 
     /** Describes a group, without the authorized operations. */

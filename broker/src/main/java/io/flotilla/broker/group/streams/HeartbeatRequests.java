@@ -1,11 +1,12 @@
 package io.flotilla.broker.group.streams;
 
+import static io.flotilla.broker.coordinator.CoordinatorException.require;
+
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.membership.Heartbeat;
 import io.flotilla.broker.group.membership.Progress;
 import io.flotilla.broker.group.membership.StaticMembers;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
 import io.flotilla.wire.message.StreamsGroupMemberMetadataValue;
@@ -121,11 +122,5 @@ final class HeartbeatRequests {
                         : tags.stream()
                                 .map(tag -> new StreamsGroupMemberMetadataValue.KeyValue(tag.key(), tag.value()))
                                 .toList());
-    }
-
-    static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new CoordinatorException(ErrorCode.INVALID_REQUEST, otherwise);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.streams;
 
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.group.streams.topology.Lag;
 import io.flotilla.broker.group.streams.topology.TaskId;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
@@ -84,7 +85,7 @@ record OffsetReport(
         Map<TaskId, Long> sums = new TreeMap<>();
         for (TaskOffset entry : sent) {
             TaskId task = new TaskId(entry.subtopologyId(), entry.partition());
-            HeartbeatRequests.require(
+            CoordinatorException.require(
                     !exists.test(task) || sums.put(task, entry.offset()) == null,
                     "The task offsets must not name a task twice.");
         }

@@ -52,8 +52,8 @@ final class TopologyUploads {
                     ErrorCode.UNSUPPORTED_VERSION,
                     "Topology descriptions need flotilla.version 4, and the cluster is at " + formatVersion + ".");
         }
-        HeartbeatRequests.require(!request.groupId().isEmpty(), "The group id must not be empty.");
-        HeartbeatRequests.require(!request.memberId().isEmpty(), "The member id must not be empty.");
+        CoordinatorException.require(!request.groupId().isEmpty(), "The group id must not be empty.");
+        CoordinatorException.require(!request.memberId().isEmpty(), "The member id must not be empty.");
     }
 
     /** Stores a member's upload, unless the group has the same description. */
@@ -61,7 +61,7 @@ final class TopologyUploads {
         change.group().requireMember(request.memberId());
         Application application = change.group().state();
         Topology topology = application.topology();
-        HeartbeatRequests.require(
+        CoordinatorException.require(
                 topology != null && topology.epoch() == request.topologyEpoch(),
                 "Topology epoch " + request.topologyEpoch() + " is not the group's.");
         int bytes = request.size((short) 0);
@@ -73,10 +73,10 @@ final class TopologyUploads {
                             .formatted(bytes, MAX_BYTES));
         }
         TopologyDescription description = request.topologyDescription();
-        HeartbeatRequests.require(
+        CoordinatorException.require(
                 nodes(description).allMatch(node -> node.nodeType() >= SOURCE && node.nodeType() <= SINK),
                 "A node's type must be 1 (source), 2 (processor) or 3 (sink).");
-        HeartbeatRequests.require(
+        CoordinatorException.require(
                 description.globalStores().stream()
                         .allMatch(store -> store.source().nodeType() == SOURCE
                                 && store.processor().nodeType() == PROCESSOR),

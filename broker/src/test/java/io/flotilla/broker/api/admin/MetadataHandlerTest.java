@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -163,7 +164,7 @@ class MetadataHandlerTest {
     void whyATopicCannotBeMadeIsSaid() {
         AdminFixture full = new AdminFixture(Map.of("cluster.max.partitions", "1"));
         full.create("only", 1, 1);
-        MetadataHandler refusing = new MetadataHandler(full.view, new TopicCreator(full.channel()), true);
+        MetadataHandler refusing = new MetadataHandler(full.view, new TopicCreator(full.channel()), true, AuditLog.OFF);
         assertThat(ErrorCode.of(only(full.ask(refusing, NEWEST, byName("more"))).errorCode()))
                 .isEqualTo(ErrorCode.POLICY_VIOLATION);
     }
@@ -213,7 +214,8 @@ class MetadataHandlerTest {
                 new MetadataFollower(cluster.loop),
                 cluster.leaders,
                 cluster.liveness);
-        MetadataHandler ignorant = new MetadataHandler(nothing, new TopicCreator(cluster.channel()), true);
+        MetadataHandler ignorant =
+                new MetadataHandler(nothing, new TopicCreator(cluster.channel()), true, AuditLog.OFF);
         for (int version = 0; version <= NEWEST; version++) {
             MetadataResponse response = cluster.ask(ignorant, version, byName("t"));
             assertThat(response.brokers()).isEmpty();
@@ -251,7 +253,7 @@ class MetadataHandlerTest {
     }
 
     private MetadataHandler handler(ControllerChannel channel, boolean autoCreate) {
-        return new MetadataHandler(cluster.view, new TopicCreator(channel), autoCreate);
+        return new MetadataHandler(cluster.view, new TopicCreator(channel), autoCreate, AuditLog.OFF);
     }
 
     private MetadataResponse ask(int version, MetadataRequest request) {

@@ -32,27 +32,10 @@ public final class ObjectReader {
 
     /** Reads an object's index, and checks that it is the object that the manifest describes. */
     public ObjectIndex index(RemoteObject object) throws ObjectStoreException, CorruptObjectException {
-        return index(object.origin(), object.name(), object.size(), object.indexBytes());
-    }
-
-    /**
-     * Reads the index of an object that is known only from a listing. This takes one more request.
-     *
-     * @param size bytes of the whole object
-     */
-    public ObjectIndex index(Origin origin, ObjectName name, long size)
-            throws ObjectStoreException, CorruptObjectException {
-        String key = prefix.apply(origin) + name;
-        int trailer = ObjectIndex.TRAILER_BYTES;
-        int indexBytes = ObjectIndex.lengthFrom(key, get(key, Math.max(0, size - trailer), trailer));
-        if (indexBytes < trailer || indexBytes > size) {
-            throw new CorruptObjectException(key, "has " + size + " bytes and claims an index of " + indexBytes);
-        }
-        return index(origin, name, size, indexBytes);
-    }
-
-    private ObjectIndex index(Origin origin, ObjectName name, long size, int indexBytes)
-            throws ObjectStoreException, CorruptObjectException {
+        Origin origin = object.origin();
+        ObjectName name = object.name();
+        long size = object.size();
+        int indexBytes = object.indexBytes();
         String key = prefix.apply(origin) + name;
         ObjectIndex index = ObjectIndex.decode(key, get(key, size - indexBytes, indexBytes));
         if (!index.topicId().equals(origin.topicId())

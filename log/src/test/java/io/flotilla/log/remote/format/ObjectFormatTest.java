@@ -103,7 +103,6 @@ class ObjectFormatTest {
         assertThat(index.blocks()).map(Block::maxTimestamp).containsExactly(5L, 9L);
         assertThat(index.epochs()).containsExactly(new EpochStart(1, 2), new EpochStart(2, 8));
         assertThat(index.aborted()).containsExactly(ABORTED.get(1));
-        assertThat(reader.index(ORIGIN, object.name(), object.size())).isEqualTo(index);
     }
 
     @Test
