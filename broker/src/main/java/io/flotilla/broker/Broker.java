@@ -56,7 +56,7 @@ import io.flotilla.broker.metrics.Health;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.RealEnvironment;
 import io.flotilla.broker.replica.HandOver;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.request.HandlerTable;
@@ -260,7 +260,7 @@ public final class Broker {
 
     private void watch() {
         LogDirectories directories = parts.directories();
-        Replica metadata = parts.metadataReplica();
+        ReplicaView metadata = parts.metadataReplica();
         if (directories.working().findAny().isEmpty()) {
             giveUp("All log directories have failed. Repair or replace the disks, and restart"
                     + " this broker; it re-replicates its data from the other brokers");

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** All that can be asked of a {@link PartitionLog} without changing it. Like that, it belongs to one loop. */
-public abstract class LogView {
+public abstract class LogView implements StoredRecords {
     private final LogId id;
     private LogState state;
     private final DiskProgress disk;
@@ -39,17 +39,17 @@ public abstract class LogView {
         return id;
     }
 
-    /** Offset of the first record users may read. */
+    @Override
     public long logStartOffset() {
         return state.logStartOffset();
     }
 
-    /** Offset of the first record that users may read from this replica's disk. Those before it are in the {@link #manifest}. */
+    @Override
     public long localStartOffset() {
         return Math.max(state.logStartOffset(), state.segments().get(0).baseOffset());
     }
 
-    /** The objects that hold this partition's records in the object store, by committed entries. */
+    @Override
     public Manifest manifest() {
         return state.manifest().committed();
     }
@@ -59,12 +59,12 @@ public abstract class LogView {
         return state.mirror();
     }
 
-    /** Offset the next record will get. Below the log start offset while a follower catches up after a snapshot. */
+    @Override
     public long logEndOffset() {
         return state.endOffset();
     }
 
-    /** Index of the first entry present. */
+    @Override
     public long firstIndex() {
         return state.firstIndex();
     }
@@ -84,7 +84,7 @@ public abstract class LogView {
         return disk.durableIndex();
     }
 
-    /** The largest index told to {@link #committed}; after opening, how far the log is known to be committed. */
+    @Override
     public long committedIndex() {
         return state.committedIndex();
     }
@@ -102,11 +102,7 @@ public abstract class LogView {
         return state.termStarts().termAt(index);
     }
 
-    /**
-     * The log end offset if the log ended at this index: makes a high watermark of a commit index.
-     *
-     * @param index {@code firstIndex() - 1} or later
-     */
+    @Override
     public long offsetAfter(long index) {
         return state.raftEntries().offsetAfter(index);
     }
@@ -116,12 +112,17 @@ public abstract class LogView {
         return state.raftEntries().indexOf(offset);
     }
 
+    @Override
+    public int epochAt(long offset) {
+        return offset < localStartOffset() ? manifest().epochAt(offset) : termAt(indexOf(offset));
+    }
+
     /** Where each term begins, oldest first. */
     public List<TermStart> termStarts() {
         return state.termStarts().list();
     }
 
-    /** Where a leader epoch ends in this log (KIP-101, KIP-279). */
+    @Override
     public EpochEnd endOffsetForEpoch(int epoch) {
         EpochEnd local = state.termStarts().endOffset(epoch, state.endOffset());
         if (local.equals(EpochEnd.UNDEFINED) || epoch >= state.termStarts().firstTerm()) {
@@ -158,16 +159,13 @@ public abstract class LogView {
         return state.producers();
     }
 
-    /**
-     * The offset below which every transaction is decided, by this replica's own commit point. It never exceeds the high watermark, and
-     * a transaction whose first records were deleted holds it at the log start.
-     */
+    @Override
     public long lastStableOffset() {
         long unstable = Math.max(state.transactions().firstUnstableOffset(), state.logStartOffset());
         return Math.min(unstable, offsetAfter(state.committedIndex()));
     }
 
-    /** The segments, oldest first; the last is the active one. */
+    @Override
     public List<SegmentInfo> segments() {
         List<SegmentInfo> result = new ArrayList<>();
         for (int i = 0; i < state.segments().size(); i++) {
@@ -182,7 +180,7 @@ public abstract class LogView {
         return LogHeap.bytes(state);
     }
 
-    /** Bytes of all segments, written or not. */
+    @Override
     public long sizeInBytes() {
         return state.segments().sizeInBytes();
     }

@@ -1,6 +1,5 @@
 package io.flotilla.log;
 
-import io.flotilla.log.flush.DiskLoad;
 import io.flotilla.log.flush.Priority;
 import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.model.Deadlines;
@@ -104,11 +103,6 @@ public final class PartitionLog extends LogView {
             // Those that the last stop kept from going.
             retention.removeOldSegments();
         }
-    }
-
-    /** What this log's directory has measured of its disk. Any thread. */
-    public DiskLoad diskLoad() {
-        return store.flusher().load();
     }
 
     /** Has a busy disk serve this log before users' logs from now on, even while it catches up. */
@@ -403,12 +397,12 @@ public final class PartitionLog extends LogView {
         return retention;
     }
 
-    /** What there is to upload to the object store, and to delete there. */
+    @Override
     public LogTiering tiering() {
         return new LogTiering(this, store);
     }
 
-    /** What there is to copy to the object store if the partition is not tiered. */
+    @Override
     public LogBackup backup() {
         return new LogBackup(this, store);
     }

@@ -152,7 +152,7 @@ class BackupTest {
         List<String> before = backup.objectKeys();
         long start = backup.saved().objects().get(1).baseOffset() + 1;
         Replica leader = backup.tier.replica(backup.tier.leader());
-        leader.loop().execute(() -> leader.deleteRecords(start, Long.MAX_VALUE / 2, result -> {}));
+        leader.loop().execute(() -> leader.retention().deleteBelow(start, Long.MAX_VALUE / 2, result -> {}));
         backup.cluster.run(1_000);
         assertThat(backup.saved().startOffset()).isEqualTo(start);
         assertThat(backup.objectKeys()).isEqualTo(before.subList(1, before.size()));

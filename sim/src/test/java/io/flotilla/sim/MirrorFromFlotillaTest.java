@@ -3,6 +3,7 @@ package io.flotilla.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -75,7 +76,8 @@ class MirrorFromFlotillaTest extends MirrorScenario {
         // The link's record and the topic's.
         cluster.runUntil(() -> metadata.logEndOffset() >= before + 2);
         Replica old = replica(OLD);
-        old.loop().execute(() -> old.writes().produce(plain("only here"), Long.MAX_VALUE / 2, result -> {}));
+        old.loop().execute(() -> old.writes()
+                .produce(plain("only here"), Acks.MAJORITY, Long.MAX_VALUE / 2, result -> {}));
         assertThat(cluster.await(created)).isZero();
         DescribeMirrorsResponse.Partition report = awaitReport(List.of(OLD), each -> each.state() == STOPPED);
         assertThat(report.cause()).isEqualTo("longer-than-source");

@@ -4,7 +4,7 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.BrokerTestHooks;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.testkit.internal.Cluster;
 import io.flotilla.testkit.internal.Machine;
 import io.flotilla.testkit.internal.Waits;
@@ -70,7 +70,7 @@ final class Partitions {
         return cluster.machines().stream()
                 .filter(machine -> machine.reachable()
                         .map(broker -> broker.replicas().get(new PartitionId(topic.id(), partition)))
-                        .filter(Replica::isLeading)
+                        .filter(ReplicaView::isLeading)
                         .isPresent())
                 .filter(leader -> cluster.reachable().stream()
                         .allMatch(broker -> broker.image().topic(topic.name()) != null

@@ -11,7 +11,7 @@ import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.message.BrokerState;
 import java.util.Collections;
@@ -47,7 +47,7 @@ public final class Balancer {
     private final EventLoop loop;
     private final Observer observer;
     private final MetadataLeader controller;
-    private final Supplier<@Nullable Replica> metadataLog;
+    private final Supplier<@Nullable ReplicaView> metadataLog;
     private final TransferQueue transfers;
     private final Counter started;
     private final PeriodicTask ticks;
@@ -64,7 +64,7 @@ public final class Balancer {
             EventLoop loop,
             Observer observer,
             MetadataLeader controller,
-            Supplier<@Nullable Replica> metadataLog,
+            Supplier<@Nullable ReplicaView> metadataLog,
             TransferQueue transfers,
             Metrics metrics) {
         this.loop = loop;
@@ -94,7 +94,7 @@ public final class Balancer {
     }
 
     private CompletableFuture<?> tick() {
-        Replica log = metadataLog.get();
+        ReplicaView log = metadataLog.get();
         observer.update(log != null && log.isLeading());
         if (log == null || !log.isLeading()) {
             transfers.clear();
@@ -118,17 +118,17 @@ public final class Balancer {
     }
 
     /** A broker that is not active gives up the leadership of the metadata too, unless fewer brokers could follow then. */
-    private boolean handsOver(Replica log, BalanceState state) {
+    private boolean handsOver(ReplicaView log, BalanceState state) {
         Fitness fitness = observer.fitness();
         return state.stateOf(log.leaderId()) != BrokerState.ACTIVE
-                && log.group()
+                && log.leadership()
                         .handOver(
                                 voter -> state.stateOf(voter) == BrokerState.ACTIVE
                                         && fitness.brokenLinksOf(voter) <= fitness.brokenLinksOf(log.leaderId()),
                                 "it is being drained");
     }
 
-    private CompletableFuture<Void> round(Replica log, boolean requested, boolean urgent) {
+    private CompletableFuture<Void> round(ReplicaView log, boolean requested, boolean urgent) {
         BalanceSettings settings = observer.settings();
         boolean enabled = settings.automatic() || requested;
         boolean balanceReplicas = requested || (enabled && observer.isSteady());
@@ -194,11 +194,10 @@ public final class Balancer {
                 : run(changes -> changes.replaceVoters(voters, spread), step -> step.ifPresent(LOG::info));
     }
 
-    private CompletableFuture<Void> retire(Replica log, Set<Integer> gone) {
+    private CompletableFuture<Void> retire(ReplicaView log, Set<Integer> gone) {
         return run(
                 changes -> changes.retireOne(
-                        gone,
-                        broker -> log.group().core().configuration().allVoters().contains(broker)),
+                        gone, broker -> log.quorum().configuration().allVoters().contains(broker)),
                 step -> step.ifPresent(LOG::info));
     }
 

@@ -8,7 +8,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerState;
@@ -70,7 +70,7 @@ public final class Candidates {
 
     private CompletableFuture<Grade> grade(PartitionId partition, int broker) {
         TopicInfo topic = metadata.image().topic(partition.topicId());
-        Replica own = replicas.get(partition);
+        ReplicaView own = replicas.get(partition);
         if (broker == nodeId && own != null) {
             LogDirectory directory = own.directory();
             long usableBytes = directory.isHanging() ? 0 : directory.lastFreeSpace();

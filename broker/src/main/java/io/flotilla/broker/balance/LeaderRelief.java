@@ -10,8 +10,8 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
-import io.flotilla.raft.core.RaftCore;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.raft.core.QuorumView;
 import io.flotilla.raft.quorum.Quorum;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
@@ -47,7 +47,7 @@ public final class LeaderRelief {
     private int skipped;
 
     /** A leadership to give up. */
-    private record Burden(Replica replica, Problem problem) {}
+    private record Burden(ReplicaView replica, Problem problem) {}
 
     public LeaderRelief(
             int nodeId,
@@ -111,7 +111,7 @@ public final class LeaderRelief {
 
     /** Metadata writes need no free space. Every broker follows the metadata, so neither end of a broken link should lead it. */
     private Optional<Burden> metadataBurden(Verdict verdict) {
-        Replica log = replicas.get(PartitionId.METADATA);
+        ReplicaView log = replicas.get(PartitionId.METADATA);
         if (log == null || log.leaderId() != nodeId) {
             return Optional.empty();
         }
@@ -122,14 +122,14 @@ public final class LeaderRelief {
                 : own;
     }
 
-    private static Optional<Burden> burden(Replica replica, Verdict verdict) {
+    private static Optional<Burden> burden(ReplicaView replica, Verdict verdict) {
         return verdict.in(replica.directory()).problems().stream()
                 .min(Comparator.comparing(Problem::reason))
                 .map(problem -> new Burden(replica, problem));
     }
 
     private void relieve(Burden burden, Map<Integer, Map<String, Grade>> grades) {
-        Replica replica = burden.replica();
+        ReplicaView replica = burden.replica();
         Set<Integer> better = new TreeSet<>();
         Set<Integer> writable = new TreeSet<>();
         grades.forEach((broker, byName) -> {
@@ -161,19 +161,19 @@ public final class LeaderRelief {
      * @param better the brokers that would keep it
      * @param writable those and the others that can write, which will do if this replica cannot
      */
-    public static void handOver(Replica replica, Problem problem, Set<Integer> better, Set<Integer> writable) {
+    public static void handOver(ReplicaView replica, Problem problem, Set<Integer> better, Set<Integer> writable) {
         if (problem.reason() == Reason.DISK_HANGING && !isDispensable(replica, writable)) {
             return;
         }
-        if (!replica.group().handOver(better::contains, problem.detail())
+        if (!replica.leadership().handOver(better::contains, problem.detail())
                 && problem.reason().blocksWrites()) {
-            replica.group().handOver(writable::contains, problem.detail());
+            replica.leadership().handOver(writable::contains, problem.detail());
         }
     }
 
     /** Whether the others can elect a leader without a vote from this disk: they have committed without it, or form a majority. */
-    private static boolean isDispensable(Replica replica, Set<Integer> writable) {
-        RaftCore core = replica.group().core();
-        return core.isBehindCommit() || Quorum.isQuorum(core.configuration(), writable::contains);
+    private static boolean isDispensable(ReplicaView replica, Set<Integer> writable) {
+        QuorumView quorum = replica.quorum();
+        return quorum.isBehindCommit() || Quorum.isQuorum(quorum.configuration(), writable::contains);
     }
 }

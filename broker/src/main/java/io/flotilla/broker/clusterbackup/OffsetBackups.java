@@ -8,7 +8,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.broker.tier.backup.Revision;
@@ -98,7 +98,7 @@ final class OffsetBackups {
         for (TopicInfo internal : GroupOffsets.topics(image)) {
             for (int partition = 0; partition < internal.partitions(); partition++) {
                 PartitionId id = new PartitionId(internal.id(), partition);
-                Replica replica = replicas.get(id);
+                ReplicaView replica = replicas.get(id);
                 if (replica == null || !replica.isLeading()) {
                     saved.remove(id);
                     continue;

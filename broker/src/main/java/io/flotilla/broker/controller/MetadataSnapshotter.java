@@ -7,7 +7,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.PeriodicTask;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +33,7 @@ public final class MetadataSnapshotter {
 
     private final Clock clock;
     private final MachineHost<ClusterController> controller;
-    private final Supplier<@Nullable Replica> replica;
+    private final Supplier<@Nullable ReplicaView> replica;
     private final PeriodicTask task;
 
     /**
@@ -45,7 +45,7 @@ public final class MetadataSnapshotter {
             EventLoop loop,
             Clock clock,
             MachineHost<ClusterController> controller,
-            Supplier<@Nullable Replica> replica) {
+            Supplier<@Nullable ReplicaView> replica) {
         this.clock = clock;
         this.controller = controller;
         this.replica = replica;
@@ -63,7 +63,7 @@ public final class MetadataSnapshotter {
     }
 
     private CompletionStage<Long> poll() {
-        Replica log = replica.get();
+        ReplicaView log = replica.get();
         if (log == null || !log.isLeading()) {
             return CompletableFuture.completedFuture(POLL_MS);
         }
@@ -74,12 +74,12 @@ public final class MetadataSnapshotter {
                 .handle((dropped, failure) -> failure == null ? POLL_MS : delayAfter(failure));
     }
 
-    private CompletionStage<ErrorCode> dropBefore(Replica log, long offset) {
+    private CompletionStage<ErrorCode> dropBefore(ReplicaView log, long offset) {
         if (offset <= log.logStartOffset()) {
             return CompletableFuture.completedFuture(ErrorCode.NONE);
         }
         CompletableFuture<ErrorCode> done = new CompletableFuture<>();
-        log.deleteRecords(offset, clock.nanoTime() + COMMIT_TIMEOUT_NANOS, result -> {
+        log.retention().deleteBelow(offset, clock.nanoTime() + COMMIT_TIMEOUT_NANOS, result -> {
             if (result.error() == ErrorCode.NONE) {
                 LOG.info("The metadata log now starts with the snapshot at offset {}", offset);
             }

@@ -82,12 +82,12 @@ final class Tenure<S extends StateMachine> {
 
     <R> CompletableFuture<R> submit(Function<? super S, Outcome<R>> command) {
         CompletableFuture<R> caller = new CompletableFuture<>();
-        onLoop(() -> run(command, null, caller));
+        partition.loop().dispatch(() -> run(command, null, caller));
         return caller;
     }
 
     void execute(Function<? super S, ? extends Outcome<?>> command) {
-        onLoop(() -> {
+        partition.loop().dispatch(() -> {
             if (refusal == null) {
                 runTimer(() -> command.apply(machine));
             }
@@ -126,7 +126,7 @@ final class Tenure<S extends StateMachine> {
                     }
                     return partition.transactions().guard(producerId, epoch, v2);
                 },
-                this::onLoop);
+                partition.loop()::dispatch);
     }
 
     /** Asks the log before the machine applies anything, so that a fenced producer never causes a reload. Closes the open round. */
@@ -146,20 +146,12 @@ final class Tenure<S extends StateMachine> {
     }
 
     <R> CompletableFuture<R> read(Function<? super S, Outcome<R>> command) {
-        return CompletableFuture.supplyAsync(partition::confirm, this::onLoop)
+        return CompletableFuture.supplyAsync(partition::confirm, partition.loop()::dispatch)
                 .thenCompose(Function.identity())
                 .thenCompose(confirmed -> confirmed
                         ? submit(command)
                         : CompletableFuture.failedFuture(
                                 new NotLeaderException("perhaps no longer the leader of " + name)));
-    }
-
-    private void onLoop(Runnable task) {
-        if (partition.loop().inEventLoop()) {
-            task.run();
-        } else {
-            partition.loop().execute(task);
-        }
     }
 
     /** The machine is over: everybody who waits is told why. */

@@ -41,7 +41,7 @@ import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.broker.replica.PeerCopies;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
@@ -199,7 +199,7 @@ public final class BrokerParts {
                 loop,
                 environment.clock(),
                 metadata,
-                this::metadataReplica,
+                () -> replicas().metadata(),
                 offset -> replicas().isApplying(offset),
                 controller,
                 config.get(BalanceProperties.CONCURRENT_MOVES));
@@ -268,12 +268,12 @@ public final class BrokerParts {
     }
 
     /** This broker's replica of the metadata log; null until it is open. */
-    public Replica metadataReplica() {
+    public ReplicaView metadataReplica() {
         return replicas.metadata();
     }
 
     public boolean leadsMetadata() {
-        Replica replica = metadataReplica();
+        ReplicaView replica = metadataReplica();
         return replica != null && replica.isLeading();
     }
 
@@ -315,7 +315,7 @@ public final class BrokerParts {
     }
 
     /** Opens the replica of the metadata log. On {@link #metadataLoop}. */
-    public CompletableFuture<Replica> openMetadata() {
+    public CompletableFuture<ReplicaView> openMetadata() {
         // Whatever the broker's defaults for topics are: what metadata says is never too old, and without it no topic
         // is found.
         SortedMap<String, String> own = new TreeMap<>(Map.of(
@@ -336,9 +336,9 @@ public final class BrokerParts {
     }
 
     /** A sole voter's timestamps prove nothing: it writes them before it has compared its clock. */
-    private Replica readStoredTime(Replica metadataLog) {
-        if (metadataLog.group().voterCount() > 1) {
-            metadataLog.log().segments().stream()
+    private ReplicaView readStoredTime(ReplicaView metadataLog) {
+        if (metadataLog.quorum().configuration().allVoters().size() > 1) {
+            metadataLog.stored().segments().stream()
                     .filter(segment -> segment.nextOffset() > segment.baseOffset())
                     .reduce((older, newer) -> newer)
                     .ifPresent(segment -> clock.setStoredMs(segment.newestMs()));

@@ -4,7 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.peer.Peers;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -46,7 +46,7 @@ public final class MetadataBirth {
     private final EventLoop loop;
     private final Peers peers;
     private final Supplier<String> cluster;
-    private final Supplier<Replica> replica;
+    private final Supplier<ReplicaView> replica;
     private final TreeMap<Integer, Boolean> answers = new TreeMap<>();
     private final CompletableFuture<Collection<Integer>> found = new CompletableFuture<>();
     private boolean patient = true;
@@ -62,7 +62,7 @@ public final class MetadataBirth {
             EventLoop loop,
             Peers peers,
             Supplier<String> cluster,
-            Supplier<Replica> replica) {
+            Supplier<ReplicaView> replica) {
         this.nodeId = config.nodeId();
         this.voters = config.voters().keySet();
         this.isAlone = config.get(BrokerProperties.VOTERS) == null;
@@ -78,9 +78,9 @@ public final class MetadataBirth {
      * others would wait to learn from it, and nobody would begin. Any thread.
      */
     public CompletableFuture<Boolean> begun() {
-        Replica open = replica.get();
+        ReplicaView open = replica.get();
         if (open != null) {
-            return CompletableFuture.supplyAsync(() -> open.log().lastIndex() > 0, open.loop());
+            return CompletableFuture.supplyAsync(() -> open.quorum().status().lastIndex() > 0, open.loop());
         }
         return hasLog
                 ? CompletableFuture.failedFuture(

@@ -6,8 +6,8 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.client.BrokerRegistrar;
-import io.flotilla.broker.replica.Replica;
-import io.flotilla.raft.core.RaftCore;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.raft.core.QuorumView;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.RegisterBrokerRequest;
@@ -103,8 +103,8 @@ public final class Registration {
      * Whether this broker has not followed the metadata for a while. The cluster may have been told meanwhile that it is gone for good:
      * then nobody sends it any more, by which it would know.
      */
-    private boolean mayBeForgotten(Replica metadata) {
-        unledLooks = metadata.leaderId() == RaftCore.NO_NODE ? unledLooks + 1 : 0;
+    private boolean mayBeForgotten(ReplicaView metadata) {
+        unledLooks = metadata.leaderId() == QuorumView.NO_NODE ? unledLooks + 1 : 0;
         return unledLooks > UNLED_LOOKS;
     }
 }

@@ -10,7 +10,6 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.RequestContext;
@@ -36,25 +35,6 @@ public final class Dispatcher {
     private final ResponseMemory responses;
     private final LargeRequests largeRequests;
     private final AtomicLong connections = new AtomicLong();
-
-    /** Creates a dispatcher without quotas and steering. */
-    public Dispatcher(
-            HandlerTable table,
-            RequestLimits limits,
-            ControllerForwarder forwarder,
-            EventLoop largeRequestLoop,
-            Clock clock,
-            Metrics metrics) {
-        this(
-                table,
-                limits,
-                forwarder,
-                new Quotas(QuotaWindows.DEFAULT, clock, metrics),
-                null,
-                largeRequestLoop,
-                clock,
-                metrics);
-    }
 
     public Dispatcher(
             HandlerTable table,

@@ -298,10 +298,9 @@ final class KafkaConnection implements ConnectionHandler {
         } else if (request == null) {
             answerLarge(exchange, context, body);
         } else {
-            dispatcher
-                    .answer(exchange.route(), context, request, body)
-                    .whenComplete((reply, failure) ->
-                            onLoop(() -> finish(exchange, steer(exchange, context, reply), failure)));
+            dispatcher.answer(exchange.route(), context, request, body).whenComplete((reply, failure) -> connection
+                    .loop()
+                    .dispatch(() -> finish(exchange, steer(exchange, context, reply), failure)));
         }
     }
 
@@ -312,11 +311,10 @@ final class KafkaConnection implements ConnectionHandler {
                 context,
                 body,
                 reply -> throttle.answered(exchange, steer(exchange, context, reply)),
-                nanos -> onLoop(() -> throttle.addWork(nanos)));
-        dispatcher
-                .largeRequests()
-                .answer(request, peer)
-                .whenComplete((reply, failure) -> onLoop(() -> {
+                nanos -> connection.loop().dispatch(() -> throttle.addWork(nanos)));
+        dispatcher.largeRequests().answer(request, peer).whenComplete((reply, failure) -> connection
+                .loop()
+                .dispatch(() -> {
                     if (closed) {
                         // The handler may have started after the first call, and opened a session.
                         dispatcher.table().disconnected(id);
@@ -458,14 +456,6 @@ final class KafkaConnection implements ConnectionHandler {
         if (wanted != reading) {
             reading = wanted;
             connection.setReading(wanted);
-        }
-    }
-
-    private void onLoop(Runnable task) {
-        if (connection.loop().inEventLoop()) {
-            task.run();
-        } else {
-            connection.loop().execute(task);
         }
     }
 }

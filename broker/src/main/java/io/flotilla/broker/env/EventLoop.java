@@ -1,6 +1,8 @@
 package io.flotilla.broker.env;
 
 import io.flotilla.log.loop.LazyExecutor;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * One thread's queue of short, non-blocking tasks, run one at a time in the order they were submitted. Connections and
@@ -11,8 +13,32 @@ public interface EventLoop extends LazyExecutor {
     /** True when the caller runs on this loop. */
     boolean inEventLoop();
 
+    /** In tests and the simulator, fails if another of the broker's threads calls it. Does nothing in production. */
+    default void checkAccess() {}
+
     /** Runs the task on this loop after the delay, in milliseconds; never early. */
     Timer schedule(Runnable task, long delayMs);
+
+    /** Runs the task at once if the caller is on this loop, and otherwise submits it. */
+    default void dispatch(Runnable task) {
+        if (inEventLoop()) {
+            task.run();
+        } else {
+            execute(task);
+        }
+    }
+
+    /** Starts asynchronous work in a task of this loop. The result fails if the work throws. */
+    default <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
+        return CompletableFuture.supplyAsync(work, this).thenCompose(started -> started);
+    }
+
+    /** Completes on this loop after the delay, in milliseconds. */
+    default CompletableFuture<Void> delay(long delayMs) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        schedule(() -> over.complete(null), delayMs);
+        return over;
+    }
 
     /** A scheduled task that can be called off. */
     interface Timer {

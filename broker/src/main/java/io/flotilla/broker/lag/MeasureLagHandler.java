@@ -3,8 +3,7 @@ package io.flotilla.broker.lag;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -57,31 +56,31 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
     }
 
     private CompletableFuture<Lag> measure(MeasureLagRequest.Position position) {
-        Replica replica = replicas.get(new PartitionId(position.topicId(), position.partition()));
+        ReplicaView replica = replicas.get(new PartitionId(position.topicId(), position.partition()));
         if (replica == null || !replica.isLeading()) {
             return CompletableFuture.completedFuture(UNKNOWN);
         }
         long records = Math.max(0, replica.highWatermark() - position.offset());
         CompletableFuture<Long> timestamp = records == 0 || !position.wantsTimestamp()
                 ? CompletableFuture.completedFuture(RecordBatch.NO_TIMESTAMP)
-                : PartitionCalls.ask(replica, () -> firstTimestamp(replica, position.offset(), MAX_READS));
+                : replica.ask(() -> firstTimestamp(replica, position.offset(), MAX_READS));
         CompletableFuture<Queue> queue = position.shareGroup().isEmpty()
                 ? CompletableFuture.completedFuture(UNKNOWN.queue())
-                : PartitionCalls.ask(replica, () -> shares.count(replica, position.shareGroup(), position.offset()));
+                : replica.ask(() -> shares.count(replica, position.shareGroup(), position.offset()));
         return timestamp
                 .thenCombine(queue, (first, counts) -> new Lag(records, first, counts))
                 .exceptionally(failure -> UNKNOWN);
     }
 
     /** Skips markers and empty batches: a consumer that has read every record still stands before the last transaction's marker. */
-    private static CompletableFuture<Long> firstTimestamp(Replica replica, long offset, int readsLeft) {
+    private static CompletableFuture<Long> firstTimestamp(ReplicaView replica, long offset, int readsLeft) {
         long start = Math.max(offset, replica.logStartOffset());
         if (readsLeft == 0 || start >= replica.highWatermark()) {
             return CompletableFuture.completedFuture(RecordBatch.NO_TIMESTAMP);
         }
-        if (start < replica.log().localStartOffset()) {
+        if (start < replica.offsets().localStartOffset()) {
             // Too recent by at most one object's time span, but a scrape neither pays nor waits for the store.
-            return CompletableFuture.completedFuture(replica.log()
+            return CompletableFuture.completedFuture(replica.stored()
                     .manifest()
                     .find(start)
                     .map(RemoteObject::maxTimestamp)
@@ -97,7 +96,7 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
     }
 
     private static CompletableFuture<Long> firstTimestampIn(
-            ByteBuf batches, Replica replica, long start, int readsLeft) {
+            ByteBuf batches, ReplicaView replica, long start, int readsLeft) {
         long next = start;
         BatchCursor cursor = new BatchCursor().wrap(batches);
         while (cursor.next() == BatchCursor.Step.BATCH) {

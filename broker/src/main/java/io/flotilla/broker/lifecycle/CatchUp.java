@@ -12,7 +12,7 @@ import io.flotilla.broker.metadata.leaders.Leaders.Leadership;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.upkeep.Slices;
-import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.QuorumView;
 import io.flotilla.raft.core.Role;
 import io.flotilla.wire.format.FormatGate;
 import java.util.List;
@@ -119,14 +119,14 @@ public final class CatchUp {
         if (assignment == null || !countsForMajority(replica, assignment)) {
             return false;
         }
-        RaftCore core = replica.group().core();
+        QuorumView quorum = replica.quorum();
         boolean awaitsFirstCommit = replica.isElected() && !replica.isLeading();
-        if ((isInSync(id, core) && !awaitsFirstCommit) || waitsForSpace(replica)) {
+        if ((isInSync(id, quorum) && !awaitsFirstCommit) || waitsForSpace(replica)) {
             caughtUp.add(id);
             return false;
         }
-        boolean hasLeader = core.leaderId() != RaftCore.NO_NODE || hasReportingLeader(id);
-        if (hasLeader && !awaitsFirstCommit && !cannotGetVote(core, assignment)) {
+        boolean hasLeader = quorum.status().leaderId() != QuorumView.NO_NODE || hasReportingLeader(id);
+        if (hasLeader && !awaitsFirstCommit && !cannotGetVote(quorum, assignment)) {
             blockedSinceNanos.remove(id);
             return true;
         }
@@ -144,13 +144,13 @@ public final class CatchUp {
         if (!hasLiveLeader(id)) {
             return isInMinority || isCutOffFromLeader(id, assignment);
         }
-        RaftCore core = replica.group().core();
-        return !isInSync(id, core) && !cannotGetVote(core, assignment) && !waitsForSpace(replica);
+        QuorumView quorum = replica.quorum();
+        return !isInSync(id, quorum) && !cannotGetVote(quorum, assignment) && !waitsForSpace(replica);
     }
 
     /** Such a replica may never catch up, and its broker must serve the requests that free space. */
     private static boolean waitsForSpace(Replica replica) {
-        return replica.directory().isShortOfSpace() && replica.leaderId() != RaftCore.NO_NODE;
+        return replica.directory().isShortOfSpace() && replica.leaderId() != QuorumView.NO_NODE;
     }
 
     /** No majority depends on an observer of the metadata, or on a replica that a reassignment still adds. */
@@ -183,28 +183,29 @@ public final class CatchUp {
     }
 
     /** A replica that lost its vote gets it back together with all other new voters, and never if a reassignment removes it. */
-    private boolean cannotGetVote(RaftCore core, Assignment assignment) {
+    private boolean cannotGetVote(QuorumView quorum, Assignment assignment) {
         List<Integer> target = assignment.target();
-        return !core.isFullMember()
+        return !quorum.isFullMember()
                 && (!target.contains(nodeId)
-                        || (core.hasReachedLeaderCommit() && !target.stream().allMatch(cluster::isAlive)));
+                        || (quorum.hasReachedLeaderCommit() && !target.stream().allMatch(cluster::isAlive)));
     }
 
-    private boolean isInSync(PartitionId id, RaftCore core) {
-        if (core.role() == Role.LEADER) {
+    private boolean isInSync(PartitionId id, QuorumView quorum) {
+        if (quorum.status().role() == Role.LEADER) {
             return true;
         }
         Leadership known = leaders.leadership(id);
-        if (!core.isFullMember()
-                || core.isIncomplete()
+        if (!quorum.isFullMember()
+                || quorum.isIncomplete()
                 || known == null
-                || known.leader().term() != core.term()) {
+                || known.leader().term() != quorum.status().term()) {
             return false;
         }
         // In format version 1 leaders report no in-sync replicas.
         return known.inSync() == null
-                ? core.hasReachedLeaderCommit()
-                : core.leaderId() != RaftCore.NO_NODE && known.inSync().contains(nodeId);
+                ? quorum.hasReachedLeaderCommit()
+                : quorum.status().leaderId() != QuorumView.NO_NODE
+                        && known.inSync().contains(nodeId);
     }
 
     private boolean hasReportingLeader(PartitionId id) {

@@ -33,7 +33,7 @@ final class MetadataHistory {
      */
     long advance(MetadataImage image) {
         PartitionLog log = replica.log();
-        boolean replaced = replica.group().core().termAt(index) != term;
+        boolean replaced = replica.quorum().termAt(index) != term;
         boolean recovered = index > 0 && RecoveryTerms.isRecoveryBetween(term, log.termAt(log.committedIndex()));
         long doubtfulUntil = replaced && recovered ? endOffset : -1;
         boolean isInLog = image.offset() >= log.logStartOffset() && image.offset() < replica.highWatermark();

@@ -54,8 +54,7 @@ final class MetadataMembers {
     }
 
     private void note(Replica metadata) {
-        CompletableFuture.supplyAsync(
-                        () -> write(metadata.directory(), metadata.log().id()), blocking)
+        CompletableFuture.supplyAsync(() -> write(metadata.directory(), LogDirectories.METADATA), blocking)
                 .thenAcceptAsync(
                         written -> {
                             if (written) {

@@ -51,7 +51,7 @@ final class MetadataOpening {
      * lost what it went by, or the others have put other entries in the place of its last ones.
      */
     boolean mayHaveKnownMore() {
-        return isNew || replica != null && replica.group().core().termAt(foundIndex) != foundTerm;
+        return isNew || replica != null && replica.quorum().termAt(foundIndex) != foundTerm;
     }
 
     /** See {@link MetadataHistory#advance}. */
@@ -87,10 +87,10 @@ final class MetadataOpening {
     private Replica opened(Replica opened) {
         replica = opened;
         history = new MetadataHistory(opened);
-        foundIndex = opened.group().core().lastIndex();
-        foundTerm = opened.group().core().termAt(foundIndex);
+        foundIndex = opened.quorum().status().lastIndex();
+        foundTerm = opened.quorum().termAt(foundIndex);
         // Else somebody had it begin anew, and that did not come to its end.
-        boolean isLost = foundIndex == 0 && opened.group().core().isForgetful();
+        boolean isLost = foundIndex == 0 && opened.quorum().isForgetful();
         if (mayBeginAnew() && isLost) {
             reportLoss();
         }

@@ -11,7 +11,6 @@ import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.replica.ReplicaStorage;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.Shard;
 import io.flotilla.broker.replica.Shards;
@@ -28,12 +27,9 @@ import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.raft.core.ConfigurationAt;
 import io.flotilla.raft.core.DurableState;
 import io.flotilla.raft.core.LostTail;
-import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.RaftOptions;
 import io.flotilla.raft.core.TermStart;
-import io.flotilla.raft.host.GroupId;
 import io.flotilla.raft.host.IntakeBudget;
-import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.quorum.Configuration;
 import io.netty.buffer.ByteBuf;
@@ -295,16 +291,7 @@ public final class ReplicaOpener {
         }
         Replica replica = new Replica(
                 id, logId.directoryName(), shard, log, directory, config, assignments, peers, rules.serving());
-        ReplicaStorage storage = new ReplicaStorage(
-                nodeId,
-                log,
-                directory,
-                intakeBudget(directory),
-                shard,
-                replica::stop,
-                replica::replaced,
-                replica::damaged);
-        RaftCore core = new RaftCore(
+        replica.start(
                 new RaftOptions(
                         nodeId,
                         Shard.ELECTION_TICKS,
@@ -314,17 +301,10 @@ public final class ReplicaOpener {
                         leaseMs * 1_000_000L),
                 durableState(log, promised, isForgetful(log, terms.alone())),
                 environment.random().newGenerator(),
-                rules.raft());
-        RaftGroup group = shard.host()
-                .open(
-                        new GroupId(id.topicId(), id.partition()),
-                        core,
-                        storage,
-                        replica.groupListener(),
-                        terms.options());
-        shard.add(replica);
-        replica.start(group, storage, listeners);
-        group.start();
+                rules.raft(),
+                terms.options(),
+                intakeBudget(directory),
+                listeners);
         return replica;
     }
 

@@ -103,7 +103,7 @@ final class ReplicaOpenings {
             replica.configure(now.config());
             replica.log().reconfigure(opener.logConfig(now.config(), replica.id()));
         }
-        replica.mirror().assign(now.mirror());
+        replica.assignMirror(now.mirror());
         replica.group().learnRecovery(now.assignment(replica.id()).recoveryTerm());
         replica.want(Goal.of(now.assignment(replica.id())));
     }
@@ -149,7 +149,7 @@ final class ReplicaOpenings {
         Wanted known = wanted.of(id);
         if (known != null) {
             // Before any producer can find it.
-            replica.mirror().assign(known.mirror());
+            replica.assignMirror(known.mirror());
             if (known.topic().hasPartition(id.partition())) {
                 replica.loop().execute(() -> replica.group()
                         .learnRecovery(known.assignment(id).recoveryTerm()));

@@ -166,13 +166,11 @@ final class ReplicaSlots {
 
     private CompletableFuture<Void> close(PartitionId id, Replica replica, Closing closing) {
         open.remove(id, replica);
-        return CompletableFuture.supplyAsync(() -> closing.apply(replica), replica.loop())
-                .thenCompose(Function.identity())
-                .whenComplete((nothing, failure) -> {
-                    if (failure != null) {
-                        LOG.error("Failed to close {} cleanly", replica.name(), failure);
-                    }
-                });
+        return replica.loop().call(() -> closing.apply(replica)).whenComplete((nothing, failure) -> {
+            if (failure != null) {
+                LOG.error("Failed to close {} cleanly", replica.name(), failure);
+            }
+        });
     }
 
     /** Closes all replicas and completes once their logs are closed. */

@@ -205,8 +205,7 @@ public final class Replicas {
      * @return fails where it is not damage that keeps the replica from being opened
      */
     public CompletableFuture<Replica> openWithLosses(PartitionId id) {
-        return CompletableFuture.supplyAsync(() -> openings.openDamaged(id), loop)
-                .thenCompose(opened -> opened);
+        return loop.call(() -> openings.openDamaged(id));
     }
 
     /**

@@ -20,9 +20,7 @@ public final class Retry {
             if (!again.test(failure)) {
                 return CompletableFuture.failedFuture(failure);
             }
-            CompletableFuture<Void> later = new CompletableFuture<>();
-            loop.schedule(() -> later.complete(null), pauseMs);
-            return later.thenCompose(nothing -> run(loop, pauseMs, attempt, again));
+            return loop.delay(pauseMs).thenCompose(nothing -> run(loop, pauseMs, attempt, again));
         });
     }
 }

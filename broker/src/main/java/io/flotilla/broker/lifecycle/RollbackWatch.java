@@ -9,6 +9,7 @@ import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.raft.core.RecoveryTerms;
+import io.flotilla.raft.quorum.NodeSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -86,10 +87,11 @@ public final class RollbackWatch {
     }
 
     private void giveUpVote(Replica replica) {
-        boolean isSoleVoter =
-                replica.group().isSoleVoter(replica.directory().identity().nodeId());
+        NodeSet voters = replica.quorum().configuration().allVoters();
+        boolean isSoleVoter = voters.size() == 1
+                && voters.contains(replica.directory().identity().nodeId());
         // Every majority of two voters includes both: abstaining would protect nothing, and leave no leader.
-        if (!isSoleVoter && configuredVoters <= 2 && replica.group().voterCount() <= 2) {
+        if (!isSoleVoter && configuredVoters <= 2 && voters.size() <= 2) {
             return;
         }
         HardStateJournal journal = replica.directory().journal();

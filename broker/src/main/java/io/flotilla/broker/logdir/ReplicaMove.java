@@ -72,8 +72,8 @@ final class ReplicaMove {
         this.loop = loop;
         this.blocking = blocking;
         this.limiter = limiter;
-        this.move = new LogMove(replica.log().id(), replica.directory(), to);
-        this.parts = new SettledParts(replica.log());
+        this.move = new LogMove(replica.logId(), replica.directory(), to);
+        this.parts = replica.settledParts();
     }
 
     /** Completes on the loop when the replica is where it was to go, or stays where it was. */
@@ -196,7 +196,7 @@ final class ReplicaMove {
     /** Has another replica lead, so that the partition can be used while this one is closed. */
     private void standBack() {
         CompletableFuture.supplyAsync(
-                        () -> replica.group().handOver(node -> true, "its replica moves to another disk"),
+                        () -> replica.leadership().handOver(node -> true, "its replica moves to another disk"),
                         replica.loop())
                 .thenAcceptAsync(
                         begun -> {

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -105,7 +104,7 @@ public final class ReplicaMoves {
      *     KAFKA_STORAGE_ERROR for what cannot be, or cannot be noted
      */
     public CompletableFuture<ErrorCode> ask(PartitionId id, LogDirectory to) {
-        return CompletableFuture.supplyAsync(() -> accept(id, to), loop).thenCompose(Function.identity());
+        return loop.call(() -> accept(id, to));
     }
 
     private CompletableFuture<ErrorCode> accept(PartitionId id, LogDirectory to) {
@@ -213,13 +212,10 @@ public final class ReplicaMoves {
 
     /** Begins nothing more. Completes once what was planned is noted, and nothing more will be. Any thread. */
     public CompletableFuture<Void> close() {
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            closed = true;
-                            return plan.isLoaded() ? plan.save() : CompletableFuture.<Void>completedFuture(null);
-                        },
-                        loop)
-                .thenCompose(Function.identity())
+        return loop.call(() -> {
+                    closed = true;
+                    return plan.isLoaded() ? plan.save() : CompletableFuture.<Void>completedFuture(null);
+                })
                 .exceptionally(failure -> null);
     }
 }

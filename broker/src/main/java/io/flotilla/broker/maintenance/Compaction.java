@@ -13,6 +13,7 @@ import io.flotilla.log.compact.CompactionPlan;
 import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.compact.Compactor.Progress;
 import io.flotilla.log.compact.Retention;
+import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.index.CorruptAbortFileException;
 import io.flotilla.log.model.CompactionSettings;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +66,7 @@ public final class Compaction {
     private final Metrics metrics;
     private final CompletableFuture<Outcome> ended = new CompletableFuture<>();
     private Compactor compactor;
+    private FileSystem files;
     private long read;
     private long written;
 
@@ -94,8 +95,8 @@ public final class Compaction {
 
     /** Completes on any thread; fails with what the disk or the log's content objected. */
     public CompletableFuture<Outcome> run(Scope scope) {
-        CompletableFuture.supplyAsync(this::everywhere, replica.loop())
-                .thenCompose(Function.identity())
+        replica.loop()
+                .call(this::everywhere)
                 .thenApplyAsync(everywhereIndex -> plan(scope, everywhereIndex), replica.loop())
                 .thenAcceptAsync(this::begin, blocking)
                 .exceptionally(this::fail);
@@ -111,7 +112,7 @@ public final class Compaction {
     private CompletableFuture<Long> everywhere() {
         List<Integer> others = new ArrayList<>();
         long here = replica.log().commitMark();
-        replica.group().core().configuration().members().forEach(member -> {
+        replica.quorum().configuration().members().forEach(member -> {
             if (peers.isOther(member)) {
                 others.add(member);
             }
@@ -136,6 +137,7 @@ public final class Compaction {
                 config.delete() ? config.retentionMs() : Retention.UNLIMITED,
                 keyMapBytes);
         LogCompaction log = replica.log().compaction();
+        files = log.files();
         return scope == Scope.ALL
                 ? log.plan(settings, everywhereIndex, clock.millis())
                 : log.planTombstoneRemoval(settings, everywhereIndex, clock.millis());
@@ -145,7 +147,7 @@ public final class Compaction {
         if (plan == null) {
             ended.complete(Outcome.NOTHING);
         } else {
-            compactor = new Compactor(replica.log().compaction().files(), plan);
+            compactor = new Compactor(files, plan);
             memory.hold(compactor.keyMapBytes(), ended);
             step();
         }
@@ -208,8 +210,8 @@ public final class Compaction {
     }
 
     private void swap(CompactedSegment segment) {
-        CompletableFuture.supplyAsync(() -> replica.log().compaction().swap(segment), replica.loop())
-                .thenCompose(Function.identity())
+        replica.loop()
+                .call(() -> replica.log().compaction().swap(segment))
                 .thenAcceptAsync(
                         swapped -> {
                             if (swapped) {

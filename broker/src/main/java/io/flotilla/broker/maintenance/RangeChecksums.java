@@ -58,13 +58,13 @@ public final class RangeChecksums {
     private void begin() {
         next = range.firstIndex() == 0 ? log.firstIndex() : range.firstIndex();
         answer.startIndex(log.firstIndex()).commitIndex(commitIndex).firstIndex(next);
-        answer.durableIndex(replica.group().core().isFullMember() ? log.commitMark() : NOTHING)
+        answer.durableIndex(replica.quorum().isFullMember() ? log.commitMark() : NOTHING)
                 .repairing(replica.isRepairing())
                 .alteredIndex(log.alteredIndex())
                 .cleanedIndex(log.cleanedIndex())
                 .membersIndex(log.configurationIndex());
-        if (replica.group().core().isFullMember()) {
-            NodeSet voters = replica.group().core().configuration().voters();
+        if (replica.quorum().isFullMember()) {
+            NodeSet voters = replica.quorum().configuration().voters();
             answer.voters(
                     IntStream.range(0, voters.size()).mapToObj(voters::get).toList());
         }

@@ -115,7 +115,7 @@ public final class Scrubber {
     public CompletableFuture<Void> stop() {
         stopped = true;
         passes.stop();
-        return CompletableFuture.supplyAsync(progress::save, loop).thenCompose(saved -> saved);
+        return loop.call(progress::save);
     }
 
     private CompletableFuture<Void> pass() {
@@ -184,16 +184,14 @@ public final class Scrubber {
     }
 
     private void scrub(Replica replica, long firstIndex) {
-        progress.reached(replica.log().id().group(), firstIndex);
+        progress.reached(replica.logId().group(), firstIndex);
         RangeChecksumRequest range = request(replica, firstIndex, -1);
         List<Integer> members = new ArrayList<>();
-        CompletableFuture.supplyAsync(
-                        () -> {
-                            replica.group().core().configuration().members().forEach(members::add);
-                            return RangeChecksums.of(replica, range, scheduler.blocking());
-                        },
-                        replica.loop())
-                .thenCompose(computed -> computed)
+        replica.loop()
+                .call(() -> {
+                    replica.quorum().configuration().members().forEach(members::add);
+                    return RangeChecksums.of(replica, range, scheduler.blocking());
+                })
                 .whenCompleteAsync((here, failure) -> compare(replica, members, here, failure), loop);
     }
 

@@ -2,7 +2,7 @@ package io.flotilla.broker.membership;
 
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.QuorumView;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.ConfigurationPlan;
 import io.flotilla.raft.quorum.NodeSet;
@@ -14,7 +14,7 @@ import java.util.function.IntPredicate;
  * The members a group is to have.
  *
  * @param voters the replicas that vote
- * @param preferred the voter that is to lead if the leader does not stay, or {@link RaftCore#NO_NODE} for any
+ * @param preferred the voter that is to lead if the leader does not stay, or {@link QuorumView#NO_NODE} for any
  * @param observers others that only follow the log; for the metadata group, every broker that does not vote
  * @param id tells this goal from others of the same group
  * @param reported whether somebody waits to hear that it is reached
@@ -37,7 +37,7 @@ public record Goal(NodeSet voters, int preferred, NodeSet observers, long id, bo
     public static Goal ofMetadata(MetadataImage image) {
         NodeSet voters = nodes(image.metadataVoters());
         return new Goal(
-                voters, RaftCore.NO_NODE, nodes(image.brokers().keySet()).minus(voters), 0, false, 0);
+                voters, QuorumView.NO_NODE, nodes(image.brokers().keySet()).minus(voters), 0, false, 0);
     }
 
     static NodeSet nodes(Collection<Integer> ids) {
@@ -45,7 +45,7 @@ public record Goal(NodeSet voters, int preferred, NodeSet observers, long id, bo
     }
 
     /** The next configuration on the way here, or null when there is none now. See {@link ConfigurationPlan}. */
-    Configuration next(Configuration current, NodeSet forgetful, IntPredicate caughtUp) {
+    public Configuration next(Configuration current, NodeSet forgetful, IntPredicate caughtUp) {
         // The plan is about those who vote or will; who only follows stays as it is until the plan rests.
         NodeSet following = current.learners().minus(voters);
         NodeSet learning = current.learners().minus(following);
@@ -63,7 +63,7 @@ public record Goal(NodeSet voters, int preferred, NodeSet observers, long id, bo
     }
 
     /** Whether these are the members, and no change is under way. */
-    boolean isReached(Configuration configuration) {
+    public boolean isReached(Configuration configuration) {
         return !configuration.isJoint()
                 && configuration.voters().equals(voters)
                 && configuration.learners().equals(observers.minus(voters));

@@ -14,11 +14,11 @@ public final class MoveSlots {
     }
 
     /** Takes a slot if one is free; it must be given back. */
-    boolean take() {
+    public boolean take() {
         return free.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
     }
 
-    void giveBack() {
+    public void giveBack() {
         free.incrementAndGet();
     }
 }

@@ -2,7 +2,7 @@ package io.flotilla.broker.monitor;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.DiskTrend;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.TopicGrowth;
@@ -92,10 +92,10 @@ public final class DiskTrends {
         replicas.directories()
                 .working()
                 .forEach(directory -> usages.put(directory, new Usage(directory.lastFreeSpace(), new HashMap<>())));
-        for (Replica replica : replicas.all()) {
+        for (ReplicaView replica : replicas.all()) {
             Usage usage = usages.get(replica.directory());
             if (usage != null) {
-                usage.topicBytes().merge(replica.log().id().topic(), replica.sizeBytes(), Long::sum);
+                usage.topicBytes().merge(replica.topic(), replica.sizeBytes(), Long::sum);
             }
         }
         return new Sample(clock.nanoTime(), usages);

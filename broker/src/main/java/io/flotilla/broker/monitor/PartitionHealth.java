@@ -7,7 +7,7 @@ import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import java.util.function.Predicate;
 
 /** Counts the partitions that lack replicas or a leader. Thread-safe. */
@@ -56,7 +56,7 @@ public final class PartitionHealth {
                 .follow(() -> leaderOf(PartitionId.METADATA));
         metrics.gauge("flotilla_metadata_leading", "1 if this broker leads the cluster metadata")
                 .follow(() -> {
-                    Replica metadata = replicas.metadata();
+                    ReplicaView metadata = replicas.metadata();
                     return metadata != null && metadata.isLeading() ? 1 : 0;
                 });
     }
@@ -64,7 +64,7 @@ public final class PartitionHealth {
     private long countLed(Predicate<Copies> condition) {
         MetadataImage image = view.image();
         long count = 0;
-        for (Replica replica : replicas.all()) {
+        for (ReplicaView replica : replicas.all()) {
             TopicInfo topic = replica.isLeading() ? image.topic(replica.id().topicId()) : null;
             if (topic != null
                     && topic.hasPartition(replica.id().partition())
@@ -75,7 +75,7 @@ public final class PartitionHealth {
         return count;
     }
 
-    private Copies copies(TopicInfo topic, Replica leader) {
+    private Copies copies(TopicInfo topic, ReplicaView leader) {
         int partition = leader.id().partition();
         int assigned = topic.assignments().get(partition).origin().size();
         int configured = Math.min(leader.config().durability().minInSyncReplicas(), assigned);

@@ -8,7 +8,7 @@ import io.flotilla.broker.metrics.Family;
 import io.flotilla.broker.metrics.Samples;
 import io.flotilla.broker.metrics.Samples.Priority;
 import io.flotilla.broker.metrics.SeriesSource;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.report.TopicTraffic;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +50,7 @@ public final class TopicSeries implements SeriesSource {
 
     @Override
     public void collect(Samples samples) {
-        SortedMap<String, List<Replica>> topics = replicasByTopic();
+        SortedMap<String, List<ReplicaView>> topics = replicasByTopic();
         topics.forEach((topic, local) -> addTopic(samples, topic, local));
         if (perPartition) {
             topics.forEach((topic, local) -> addPartitions(samples, topic, local));
@@ -58,10 +58,10 @@ public final class TopicSeries implements SeriesSource {
     }
 
     /** Sorted, so that the limit drops the same series in each scrape. */
-    private SortedMap<String, List<Replica>> replicasByTopic() {
+    private SortedMap<String, List<ReplicaView>> replicasByTopic() {
         MetadataImage image = metadata.image();
-        SortedMap<String, List<Replica>> topics = new TreeMap<>();
-        for (Replica replica : replicas.all()) {
+        SortedMap<String, List<ReplicaView>> topics = new TreeMap<>();
+        for (ReplicaView replica : replicas.all()) {
             TopicInfo topic = image.topic(replica.id().topicId());
             if (topic != null) {
                 topics.computeIfAbsent(topic.name(), name -> new ArrayList<>()).add(replica);
@@ -70,17 +70,17 @@ public final class TopicSeries implements SeriesSource {
         return topics;
     }
 
-    private static void addTopic(Samples samples, String topic, List<Replica> local) {
+    private static void addTopic(Samples samples, String topic, List<ReplicaView> local) {
         TopicTraffic traffic = local.get(0).traffic();
         samples.add(PRODUCED_BYTES, traffic.producedBytes(), topic);
         samples.add(PRODUCED_RECORDS, traffic.producedRecords(), topic);
         samples.add(FETCHED_BYTES, traffic.fetchedBytes(), topic);
-        samples.add(SIZE, local.stream().mapToLong(Replica::sizeBytes).sum(), topic);
+        samples.add(SIZE, local.stream().mapToLong(ReplicaView::sizeBytes).sum(), topic);
     }
 
-    private static void addPartitions(Samples samples, String topic, List<Replica> local) {
+    private static void addPartitions(Samples samples, String topic, List<ReplicaView> local) {
         local.sort(Comparator.comparingInt(replica -> replica.id().partition()));
-        for (Replica replica : local) {
+        for (ReplicaView replica : local) {
             String partition = String.valueOf(replica.id().partition());
             samples.add(Priority.PARTITION, PARTITION_SIZE, replica.sizeBytes(), topic, partition);
             samples.add(Priority.PARTITION, HIGH_WATERMARK, replica.highWatermark(), topic, partition);

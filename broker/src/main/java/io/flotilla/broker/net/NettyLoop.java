@@ -1,6 +1,7 @@
 package io.flotilla.broker.net;
 
 import io.flotilla.broker.env.EventLoop;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,12 @@ final class NettyLoop implements EventLoop {
     @Override
     public boolean inEventLoop() {
         return netty.inEventLoop();
+    }
+
+    /** Netty creates the threads of all loops and pools. A test may inspect a broker from its own thread. */
+    @Override
+    public void checkAccess() {
+        assert inEventLoop() || !(Thread.currentThread() instanceof FastThreadLocalThread) : "called off its loop";
     }
 
     @Override

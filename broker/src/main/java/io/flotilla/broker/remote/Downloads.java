@@ -96,11 +96,8 @@ final class Downloads {
         CompletableFuture<Void> earlier = pending.putIfAbsent(key, done);
         if (earlier != null) {
             return earlier;
-        } else if (loop.inEventLoop()) {
-            run(partition, key, work, done);
-        } else {
-            loop.execute(() -> run(partition, key, work, done));
         }
+        loop.dispatch(() -> run(partition, key, work, done));
         return done;
     }
 

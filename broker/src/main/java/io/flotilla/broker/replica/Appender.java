@@ -101,7 +101,7 @@ final class Appender {
             batch.release();
             return;
         }
-        String shortage = guard == null ? null : replica.spaceShortage();
+        String shortage = guard == null ? null : replica.writes().spaceShortage();
         if (shortage != null) {
             // Not before its producer is noted: the next batch may find room again, and would be taken for the first.
             batch.release();

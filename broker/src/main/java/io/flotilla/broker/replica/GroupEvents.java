@@ -1,7 +1,6 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.coordinator.ReplicaListener;
-import io.flotilla.broker.membership.Reconciler;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.LogFailedException;
 import io.flotilla.raft.core.MembersNews;

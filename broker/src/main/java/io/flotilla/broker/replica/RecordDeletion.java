@@ -4,6 +4,7 @@ import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.replica.produce.ProduceResult;
+import io.flotilla.broker.replica.upkeep.TableHold;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.compact.Retention;
 import io.flotilla.log.model.Deadlines;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The leader decides, and all replicas agree, so that the start never goes back under another leader. Used on the replica's
  * loop only.
  */
-final class RecordDeletion {
+public final class RecordDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(RecordDeletion.class);
 
     private final Replica replica;
@@ -37,11 +38,11 @@ final class RecordDeletion {
     }
 
     /**
-     * Deletes the records below an offset. The result carries the new log start offset.
+     * Deletes the records below an offset. The result carries the new log start offset, or the error.
      *
      * @param offset at most the high watermark
      */
-    void deleteBelow(long offset, long deadlineNanos, Consumer<ProduceResult> done) {
+    public void deleteBelow(long offset, long deadlineNanos, Consumer<ProduceResult> done) {
         if (!replica.isLeading()) {
             done.accept(ProduceResult.failed(replica.unavailable(), null));
         } else if (offset > replica.highWatermark() || offset < 0) {
@@ -52,6 +53,11 @@ final class RecordDeletion {
         } else {
             appender.startLogAt(offset, deadlineNanos, done);
         }
+    }
+
+    /** Holds the log's start for the topic's Iceberg table. */
+    public TableHold tableHold() {
+        return replica.tableHold;
     }
 
     /** Closes the active segment once retention wants its first records gone. Every replica does this for its own segments. */
@@ -78,7 +84,7 @@ final class RecordDeletion {
         TopicConfig config = replica.config();
         if (config.iceberg().isOn() && expiredBelow() > replica.logStartOffset()) {
             // Followers measure the wait for the table too, so that a new leader does not restart it.
-            replica.tableHold().limitRetention(expiredBelow());
+            replica.tableHold.limitRetention(expiredBelow());
             return nowMs;
         }
         if (replica.isLeading() && retainedStart() > replica.logStartOffset()) {
@@ -100,7 +106,7 @@ final class RecordDeletion {
     }
 
     /** Moves the log start and the local start as far as the topic's retention allows, if this replica leads. */
-    void enforceRetention() {
+    public void enforceRetention() {
         if (!replica.isLeading() || retaining) {
             return;
         }
@@ -129,7 +135,7 @@ final class RecordDeletion {
         long start = replica.config().tiering().discards()
                 ? Math.max(log.manifest().localStartOffset(), log.localStartOffset())
                 : 0;
-        return Math.max(start, replica.tableHold().limitRetention(expiredBelow()));
+        return Math.max(start, replica.tableHold.limitRetention(expiredBelow()));
     }
 
     private long expiredBelow() {

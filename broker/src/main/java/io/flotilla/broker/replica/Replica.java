@@ -1,28 +1,32 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.config.TopicConfig;
-import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.coordinator.PartitionTransactions;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.membership.Goal;
 import io.flotilla.broker.membership.Membership;
-import io.flotilla.broker.membership.Reconciler;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.produce.ForcedSyncs;
-import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.broker.replica.upkeep.TableHold;
 import io.flotilla.log.PartitionLog;
+import io.flotilla.log.SettledParts;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.LogFailedException;
 import io.flotilla.log.model.LogFailure;
+import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.producer.Transactions;
-import io.flotilla.log.remote.ManifestChange;
-import io.flotilla.raft.host.GroupListener;
+import io.flotilla.raft.core.DurableState;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.RaftOptions;
+import io.flotilla.raft.core.SafetyRules;
+import io.flotilla.raft.host.GroupId;
+import io.flotilla.raft.host.IntakeBudget;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.host.ReadIndexCallback;
 import io.flotilla.wire.frame.ErrorCode;
@@ -30,12 +34,13 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * One replica of a partition on this broker: its Raft group, its log and those who wait for either. Methods are called on
- * {@link #loop()}, except those that say any thread.
+ * {@link #loop()}, except those that say any thread. Features see only its {@link ReplicaView}.
  */
 public final class Replica extends ReplicaView {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -43,8 +48,6 @@ public final class Replica extends ReplicaView {
     /** The furthest deadline that compares as later than any other within the clock's range. */
     static final long NO_DEADLINE = Long.MAX_VALUE / 2;
 
-    private final Shard shard;
-    private final PartitionLog log;
     private final Backlog backlog;
     private final TransactionChecks transactions;
     private final Appender appender;
@@ -59,10 +62,9 @@ public final class Replica extends ReplicaView {
     private final ReplicaRepair repair;
     private final Reconciler reconciler;
     private final Rereplication rereplication;
-    private final GroupEvents events;
-    private RaftGroup group;
+    final GroupEvents events;
     private ReplicaStorage storage;
-    private TableHold tableHold;
+    TableHold tableHold;
 
     /** Null unless it rests. Only {@link ReplicaUpkeep} writes it. */
     ReplicaUpkeep.Rest rest;
@@ -88,9 +90,7 @@ public final class Replica extends ReplicaView {
             Assignments assignments,
             PeerCopies peers,
             ServingRules rules) {
-        super(id, name, shard, directory);
-        this.shard = shard;
-        this.log = log;
+        super(id, name, shard, log, directory);
         this.backlog = new Backlog(this, shard, log);
         this.transactions = new TransactionChecks(this, log, backlog, rules);
         this.appender = new Appender(this, shard, log, backlog, transactions, rules);
@@ -110,23 +110,28 @@ public final class Replica extends ReplicaView {
         configure(config);
     }
 
-    /** What this replica's group is to be opened with. */
-    public GroupListener groupListener() {
-        return events;
-    }
-
     /** Takes part in its group from now on. */
-    public void start(RaftGroup startedGroup, ReplicaStorage startedStorage, List<ReplicaListener> startListeners) {
-        group = startedGroup;
-        reconciler.start(startedGroup);
-        storage = startedStorage;
+    public void start(
+            RaftOptions options,
+            DurableState found,
+            RandomGenerator random,
+            SafetyRules safety,
+            RaftGroup.Options groupOptions,
+            IntakeBudget budget,
+            List<ReplicaListener> startListeners) {
+        storage = new ReplicaStorage(
+                options.nodeId(), log, directory, budget, shard, this::stop, this::replaced, this::damaged);
+        RaftCore core = new RaftCore(options, found, random, safety);
+        group = shard.host().open(new GroupId(id.topicId(), id.partition()), core, storage, events, groupOptions);
+        shard.add(this);
+        reconciler.start(group);
         term = group.core().term();
         sizeBytes = log.sizeInBytes();
         events.addListeners(startListeners);
         long firstIndex = log.firstIndex();
         log.start(shard.loop(), new DiskEvents());
         log.compaction().holdFrom(() -> tableHold.limitCompaction());
-        if (TopicNames.isInternal(log.id().topic()) || log.id().topic().equals(TopicNames.CLUSTER_METADATA)) {
+        if (TopicNames.isInternal(topic()) || topic().equals(TopicNames.CLUSTER_METADATA)) {
             log.markInternal();
         }
         configureDurability();
@@ -134,12 +139,13 @@ public final class Replica extends ReplicaView {
         publishPositions();
         tellFirstIndex(firstIndex);
         events.reportHighWatermark();
+        group.start();
     }
 
     @Override
     public void configure(TopicConfig changed) {
         super.configure(changed);
-        tableHold = tableHold.with(changed.iceberg());
+        tableHold = onLoop(tableHold).with(changed.iceberg());
         wake();
         if (group != null) {
             configureDurability();
@@ -159,7 +165,7 @@ public final class Replica extends ReplicaView {
         }
     }
 
-    /** How far this replica, if it leads, has brought its group's members to what metadata wants. Any thread. */
+    @Override
     public Membership membership() {
         return reconciler.membership();
     }
@@ -167,34 +173,29 @@ public final class Replica extends ReplicaView {
     /** Metadata wants these members in the group. */
     public void want(Goal goal) {
         minInSync.setReplicationFactor(goal.voters().size());
-        reconciler.want(goal);
+        onLoop(reconciler).want(goal);
+    }
+
+    /** Applies the topic's mirror record, if it has one. Any thread until clients can find the replica. */
+    public void assignMirror(MirrorTopic record) {
+        mirror.assign(record);
     }
 
     // ---- produce
 
-    /** Appends producers' batches and transaction markers. */
+    @Override
     public ReplicaWrites writes() {
-        return writes;
+        return onLoop(writes);
     }
 
     @Override
     public PartitionTransactions transactions() {
-        return transactions;
+        return onLoop(transactions);
     }
 
-    /** Closes a mirror to writes, and appends what its source holds. */
+    @Override
     public ReplicaMirror mirror() {
-        return mirror;
-    }
-
-    /** Says which full disks keep this leader from taking clients' records; null if none do. */
-    public String spaceShortage() {
-        if (directory().isShortOfSpace()) {
-            return "the disk of broker " + leaderId + " is short of space";
-        }
-        return group.needsFullFollowers()
-                ? "the disks of brokers " + group.fullFollowers() + " are short of space"
-                : null;
+        return onLoop(mirror);
     }
 
     MinInSync minInSync() {
@@ -203,29 +204,7 @@ public final class Replica extends ReplicaView {
 
     @Override
     public CompletableFuture<Long> append(ByteBuf batch) {
-        return writes.append(batch);
-    }
-
-    /**
-     * Deletes the records below an offset, as agreed on through the group. The result carries the new log start offset.
-     *
-     * @param offset at most the high watermark
-     */
-    public void deleteRecords(long offset, long deadlineNanos, Consumer<ProduceResult> done) {
-        deletion.deleteBelow(offset, deadlineNanos, done);
-    }
-
-    /** Commits a change of the manifest. Fails with {@link NotLeaderException} if the term ends first; it may commit all the same. */
-    public CompletableFuture<Void> changeManifest(ManifestChange change) {
-        CompletableFuture<Void> committed = new CompletableFuture<>();
-        appender.changeManifest(change, result -> loop().execute(() -> {
-            if (result.error() == ErrorCode.NONE) {
-                committed.complete(null);
-            } else {
-                committed.completeExceptionally(new NotLeaderException(name + ": " + result.error()));
-            }
-        }));
-        return committed;
+        return writes().append(batch);
     }
 
     // ---- read
@@ -233,7 +212,7 @@ public final class Replica extends ReplicaView {
     @Override
     public CompletableFuture<Boolean> confirm() {
         CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-        group.readIndex(new ReadIndexCallback() {
+        group().readIndex(new ReadIndexCallback() {
             @Override
             public void confirmed(long index) {
                 confirmed.complete(true);
@@ -247,56 +226,51 @@ public final class Replica extends ReplicaView {
         return confirmed;
     }
 
-    /** Reads and searches committed records, tiered ones included. */
+    @Override
     public ReplicaReads reads() {
-        return reads;
+        return onLoop(reads);
     }
 
-    /** Lets fetches wait for records. */
+    @Override
     public ReplicaWaiters waiters() {
-        return waiters;
+        return onLoop(waiters);
     }
 
     @Override
     public CompletableFuture<ByteBuf> readCommitted(long offset, int maxBytes) {
-        return reads.readIntoMemory(offset, maxBytes);
+        return reads().readIntoMemory(offset, maxBytes);
     }
 
     @Override
     public long logEndOffset() {
-        return log.logEndOffset() + backlog.offsets();
+        return log().logEndOffset() + backlog.offsets();
     }
 
-    /** The log itself, to look things up in: offsets by time, epochs, producers. */
+    /** For the packages that open, move and repair logs. */
     public PartitionLog log() {
-        return log;
+        return onLoop(log);
     }
 
-    /** The group itself, to look at. */
+    /** For the packages that open, move and repair logs. Only this package may use its core. */
     public RaftGroup group() {
-        return group;
+        return onLoop(group);
     }
 
-    /**
-     * What to answer where only the leader may, and only once it has committed in its term (KIP-207): {@code NONE} when that is
-     * this replica, {@code OFFSET_NOT_AVAILABLE} when it leads and has not committed yet.
-     */
-    public ErrorCode checkLeading() {
-        if (leading) {
-            return ErrorCode.NONE;
-        }
-        return isElected() ? ErrorCode.OFFSET_NOT_AVAILABLE : unavailable();
+    /** Any thread. */
+    public LogId logId() {
+        return log.id();
+    }
+
+    /** Tracks what a move can copy. Any thread; the result belongs to the loop. */
+    public SettledParts settledParts() {
+        return new SettledParts(log);
     }
 
     // ---- upkeep
 
-    public TableHold tableHold() {
-        return tableHold;
-    }
-
-    /** Lets go of segments that {@code retention.ms} and {@code retention.bytes} no longer ask for, if this replica leads. */
-    public void enforceRetention() {
-        deletion.enforceRetention();
+    @Override
+    public RecordDeletion retention() {
+        return onLoop(deletion);
     }
 
     /**
@@ -327,15 +301,8 @@ public final class Replica extends ReplicaView {
         setDuty(Duty.TRANSACTIONS, lastStableOffset < highWatermark);
     }
 
-    /** Whether the topic's settings must not delete records now, because they may be outdated. */
-    public boolean isCleanupPaused() {
-        return config.cleanupPaused() && !TopicNames.isInternal(log.id().topic());
-    }
-
     private boolean mayHaveBackup() {
-        return config.tiering().backup()
-                || config.tiering().setsBackup()
-                || log.id().topic().equals(TopicNames.SCHEMAS);
+        return config.tiering().backup() || config.tiering().setsBackup() || topic().equals(TopicNames.SCHEMAS);
     }
 
     private void setDuty(Duty duty, boolean has) {
@@ -348,17 +315,17 @@ public final class Replica extends ReplicaView {
 
     /** Stops taking part because of a broken invariant or a failed disk. */
     public void stop(Throwable cause) {
-        group.fail(cause);
+        group().fail(cause);
     }
 
-    /** A read found bytes that are not what was written: they are repaired from other replicas. Any thread. */
+    @Override
     public void damaged(Damage damage) {
         loop().execute(() -> repair.found(damage));
     }
 
-    /** Something here is damaged that is not repaired yet. On its loop. */
+    @Override
     public boolean isRepairing() {
-        return repair.isNeeded();
+        return onLoop(repair).isNeeded();
     }
 
     /** What to do when the log is to be copied anew from the other replicas, given the reason. Any thread. */
@@ -378,13 +345,13 @@ public final class Replica extends ReplicaView {
 
     @Override
     public void giveUpLeading() {
-        if (isElected() && !group.handOver(node -> true, "it cannot read all of its log")) {
+        if (isElected() && !group().handOver(node -> true, "it cannot read all of its log")) {
             shard.logThrottle().log(LOG.atWarn(), "{}: no other replica can take over from this one now", name);
         }
     }
 
     /** A snapshot has taken the log's place. */
-    public void replaced() {
+    private void replaced() {
         rereplication.snapshotInstalled();
         publishPositions();
     }
@@ -408,7 +375,7 @@ public final class Replica extends ReplicaView {
         }
         closed = true;
         forcedSyncs.stop();
-        shard.host().close(group.id());
+        shard.host().close(group().id());
         shard.remove(this);
         events.resign(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }

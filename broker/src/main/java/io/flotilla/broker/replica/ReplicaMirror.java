@@ -48,8 +48,7 @@ public final class ReplicaMirror {
         this.commits = commits;
     }
 
-    /** Applies the topic's mirror record, if it has one. Any thread until clients can find the replica. */
-    public void assign(@Nullable MirrorTopic record) {
+    void assign(@Nullable MirrorTopic record) {
         if (record != null && replica.id().partition() < record.partitions()) {
             topic = record;
             mayBeClosed = true;
@@ -60,6 +59,11 @@ public final class ReplicaMirror {
     /** What the metadata says; null for a partition that never was a mirror. */
     public @Nullable MirrorTopic topic() {
         return topic;
+    }
+
+    /** The log's newest mirror entry, committed or not; null if it has none. */
+    public @Nullable MirrorMark latestMark() {
+        return log.mirror().latest();
     }
 
     /** An earlier leader may have appended mirror entries. */
@@ -82,7 +86,7 @@ public final class ReplicaMirror {
             return false;
         }
         MirrorTopic known = topic;
-        MirrorMark latest = log.mirror().latest();
+        MirrorMark latest = latestMark();
         MirrorMark committed = log.mirror().at(log.committedIndex());
         boolean opened = latest == null
                 ? known == null
@@ -99,7 +103,7 @@ public final class ReplicaMirror {
             return null;
         }
         MirrorTopic known = topic;
-        MirrorMark mark = log.mirror().latest();
+        MirrorMark mark = latestMark();
         boolean isCurrent = known != null && (mark == null || known.generation() >= mark.generation());
         boolean armed = isCurrent && known != null && known.stage() != MirrorStage.MIRRORING;
         boolean opening = mark != null
@@ -121,7 +125,7 @@ public final class ReplicaMirror {
         if (!isClosed()) {
             return false;
         }
-        MirrorMark mark = log.mirror().latest();
+        MirrorMark mark = latestMark();
         return (mark != null && !mark.isPromoted())
                 || !log.producers().transactions().isOpen(producerId);
     }
@@ -130,7 +134,7 @@ public final class ReplicaMirror {
 
     /** Whether the partition takes the source's records now: it has free space, and its disk and followers keep up. */
     public boolean hasCapacity() {
-        return !backlog.mustWait() && replica.spaceShortage() == null;
+        return !backlog.mustWait() && replica.writes().spaceShortage() == null;
     }
 
     /** Appends a mirror entry. */
@@ -194,7 +198,7 @@ public final class ReplicaMirror {
 
     /** Appends a marker of the promotion. Works even when the disk is short of free space. */
     public boolean appendMarker(TransactionMarker marker) {
-        MirrorMark mark = log.mirror().latest();
+        MirrorMark mark = latestMark();
         return mark != null
                 && mark.end() instanceof MirrorMark.Opening
                 && propose(
@@ -228,7 +232,7 @@ public final class ReplicaMirror {
     }
 
     private boolean isCopying() {
-        MirrorMark mark = log.mirror().latest();
+        MirrorMark mark = latestMark();
         return mark != null && mark.end() == null;
     }
 

@@ -132,6 +132,11 @@ public final class ReplicaReads {
                         searchBelow(local, limitOffset, (store, range) -> store.findByTimestamp(range, timestamp)));
     }
 
+    /** Like {@link #findByTimestamp}, but skips tiered records and so never waits for the object store. */
+    public CompletableFuture<RecordPosition> findLocalByTimestamp(long timestamp, long limitOffset) {
+        return log.findByTimestamp(timestamp, limitOffset);
+    }
+
     /** Like {@link PartitionLog#findMaxTimestamp}, tiered records included. */
     public CompletableFuture<RecordPosition> findMaxTimestamp(long limitOffset) {
         return log.findMaxTimestamp(limitOffset)

@@ -131,7 +131,7 @@ final class ReplicaUpkeep {
 
     /** A leader with something to delete does not rest, so this misses none. */
     void enforceRetention() {
-        visitDue(Replica::enforceRetention, () -> {});
+        visitDue(replica -> replica.retention().enforceRetention(), () -> {});
     }
 
     private void visitDue(Consumer<Replica> visit, Runnable then) {

@@ -3,21 +3,37 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.LedPartition;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.membership.Membership;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.report.TopicTraffic;
+import io.flotilla.log.LogOffsets;
+import io.flotilla.log.PartitionLog;
+import io.flotilla.log.StoredRecords;
 import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.model.Damage;
+import io.flotilla.raft.core.QuorumView;
+import io.flotilla.raft.host.LeaderControl;
+import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.BatchLimits;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
-/** What any thread may ask of a {@link Replica}: what its loop last published. Only that loop writes the fields. */
+/**
+ * All that a feature may use of a {@link Replica}. Any thread may read the state that the replica's loop last published. The roles, from
+ * {@link #reads} on, belong to {@link #loop()}: in tests and the simulator, a call from another loop fails.
+ */
 public abstract class ReplicaView implements LedPartition {
     final PartitionId id;
     final String name;
     final LogDirectory directory;
-    private final Shard shard;
+    final Shard shard;
+    final PartitionLog log;
     private final TopicTraffic traffic;
 
+    RaftGroup group;
     volatile TopicConfig config;
     volatile BatchLimits limits;
     volatile int term;
@@ -46,10 +62,11 @@ public abstract class ReplicaView implements LedPartition {
     private volatile long heldBytes;
     private volatile boolean everValidated;
 
-    ReplicaView(PartitionId id, String name, Shard shard, LogDirectory directory) {
+    ReplicaView(PartitionId id, String name, Shard shard, PartitionLog log, LogDirectory directory) {
         this.id = id;
         this.name = name;
         this.shard = shard;
+        this.log = log;
         this.traffic = shard.metrics().traffic(id.topicId());
         this.directory = directory;
     }
@@ -57,6 +74,10 @@ public abstract class ReplicaView implements LedPartition {
     @Override
     public final PartitionId id() {
         return id;
+    }
+
+    public final String topic() {
+        return log.id().topic();
     }
 
     /** The partition's name for people, {@code topic-N}. */
@@ -211,7 +232,7 @@ public abstract class ReplicaView implements LedPartition {
     }
 
     /** The topic's configuration has changed. On the loop. */
-    public void configure(TopicConfig changed) {
+    void configure(TopicConfig changed) {
         config = changed;
         if (changed.validation().isOn()) {
             everValidated = true;
@@ -223,5 +244,73 @@ public abstract class ReplicaView implements LedPartition {
                 changed.logAppendTime() ? Long.MAX_VALUE : changed.timestampAfterMaxMs(),
                 changed.decompression().batchBytes(),
                 changed.decompression().recordBytes());
+    }
+
+    /**
+     * What to answer where only the leader may, and only once it has committed in its term (KIP-207): {@code NONE} when that is
+     * this replica, {@code OFFSET_NOT_AVAILABLE} when it leads and has not committed yet.
+     */
+    public final ErrorCode checkLeading() {
+        if (leading) {
+            return ErrorCode.NONE;
+        }
+        return isElected() ? ErrorCode.OFFSET_NOT_AVAILABLE : unavailable();
+    }
+
+    /** Whether the topic's settings must not delete records now, because they may be outdated. */
+    public final boolean isCleanupPaused() {
+        return config.cleanupPaused() && !TopicNames.isInternal(topic());
+    }
+
+    /** How far this replica, if it leads, has brought its group's members to what metadata wants. Any thread. */
+    public abstract Membership membership();
+
+    /** A read found bytes that are not what was written: they are repaired from other replicas. Any thread. */
+    public abstract void damaged(Damage damage);
+
+    /** Asks on the replica's loop, and at once if the caller is on it. */
+    public final <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> question) {
+        return loop().inEventLoop() ? question.get() : loop().call(question);
+    }
+
+    // ---- On the loop only. Ask for a role at each use, because that checks the loop.
+
+    /** Whether the log has corruption that is not repaired yet. */
+    public abstract boolean isRepairing();
+
+    /** Reads and searches committed records, tiered ones included. */
+    public abstract ReplicaReads reads();
+
+    /** Lets fetches wait for records. */
+    public abstract ReplicaWaiters waiters();
+
+    /** Appends producers' batches and transaction markers. */
+    public abstract ReplicaWrites writes();
+
+    /** Closes a mirror to writes, and appends what its source holds. */
+    public abstract ReplicaMirror mirror();
+
+    /** Moves and holds the log's start. */
+    public abstract RecordDeletion retention();
+
+    public final LogOffsets offsets() {
+        return onLoop(log);
+    }
+
+    public final StoredRecords stored() {
+        return onLoop(log);
+    }
+
+    public final QuorumView quorum() {
+        return onLoop(group).core();
+    }
+
+    public final LeaderControl leadership() {
+        return onLoop(group);
+    }
+
+    final <T> T onLoop(T part) {
+        loop().checkAccess();
+        return part;
     }
 }

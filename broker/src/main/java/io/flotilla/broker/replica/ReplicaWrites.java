@@ -6,11 +6,14 @@ import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.replica.produce.ProduceResult;
+import io.flotilla.log.producer.ProducerState;
+import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -46,16 +49,11 @@ public final class ReplicaWrites {
     }
 
     /**
-     * Appends one validated batch, and reports its commit or the error that prevented it.
+     * Appends one validated batch, and reports when the replicas that {@code acks} names hold it, or the error that prevented that.
      *
      * @param deadlineNanos when to answer REQUEST_TIMED_OUT; the batch may still commit. Time in the {@link Backlog} does not count, and
      *     for {@link Acks#MAJORITY} the deadline applies only while the partition is stalled
      */
-    public void produce(ByteBuf batch, long deadlineNanos, Consumer<ProduceResult> done) {
-        produce(batch, Acks.MAJORITY, deadlineNanos, done);
-    }
-
-    /** Appends a batch, and reports when the replicas that {@code acks} names hold it. */
     public void produce(ByteBuf batch, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
         produce(batch, VerificationGuard.NONE, acks, deadlineNanos, done);
     }
@@ -196,5 +194,42 @@ public final class ReplicaWrites {
             batch.release();
             done.accept(refusal);
         }
+    }
+
+    /** Commits a change of the manifest. Fails with {@link NotLeaderException} if the term ends first; it may commit all the same. */
+    public CompletableFuture<Void> changeManifest(ManifestChange change) {
+        CompletableFuture<Void> committed = new CompletableFuture<>();
+        appender.changeManifest(change, result -> replica.loop().execute(() -> {
+            if (result.error() == ErrorCode.NONE) {
+                committed.complete(null);
+            } else {
+                committed.completeExceptionally(new NotLeaderException(replica.name() + ": " + result.error()));
+            }
+        }));
+        return committed;
+    }
+
+    /** Says which full disks keep this leader from taking clients' records; null if none do. */
+    public @Nullable String spaceShortage() {
+        if (replica.directory().isShortOfSpace()) {
+            return "the disk of broker " + replica.leaderId() + " is short of space";
+        }
+        return replica.group().needsFullFollowers()
+                ? "the disks of brokers " + replica.group().fullFollowers() + " are short of space"
+                : null;
+    }
+
+    /** A producer, with the first offset of its open transaction or -1. */
+    public record ActiveProducer(ProducerState.Description last, int coordinatorEpoch, long transactionStart) {}
+
+    /** The idempotent producers that the log remembers. */
+    public List<ActiveProducer> producers() {
+        ProducerState state = replica.log().producers();
+        return state.describe().stream()
+                .map(last -> new ActiveProducer(
+                        last,
+                        state.coordinatorEpoch(last.producerId()),
+                        state.transactions().firstOffsetOf(last.producerId())))
+                .toList();
     }
 }

@@ -67,7 +67,7 @@ public final class Shard {
     volatile BooleanSupplier budgetExhausted = () -> false;
 
     /** Set from any thread; see {@link Shards#watchMirrors}. */
-    volatile Consumer<Replica> mirrorChanged = replica -> {};
+    volatile Consumer<ReplicaView> mirrorChanged = replica -> {};
 
     /** Told what other brokers must know of a replica. Any thread. */
     interface LeaderSink {
@@ -175,7 +175,7 @@ public final class Shard {
         return host;
     }
 
-    public void add(Replica replica) {
+    void add(Replica replica) {
         upkeep.add(replica);
         groupChanged();
     }

@@ -172,7 +172,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     }
 
     /** The watcher gets a mirror's replica, on its loop, after its leadership or its topic's mirror record may have changed. */
-    public void watchMirrors(Consumer<Replica> watcher) {
+    public void watchMirrors(Consumer<ReplicaView> watcher) {
         shards.forEach(shard -> shard.mirrorChanged = watcher);
     }
 
@@ -340,13 +340,13 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         switch (PeerFrame.kind(frame)) {
             case PeerFrame.MESSAGES -> messages(node, frame);
             case PeerFrame.HEARTBEAT ->
-                on(monitorLoop, () -> {
+                monitorLoop.dispatch(() -> {
                     announcer.heardFrom(node, incarnation);
                     take(node, frame, beat -> monitor.receive(node, beat, nowMs()));
                 });
             case PeerFrame.GROUPS -> groups(node, frame);
             case LeaderAnnouncer.FRAME, LeaderAnnouncer.REPORTS ->
-                on(monitorLoop, () -> {
+                monitorLoop.dispatch(() -> {
                     announcer.heardFrom(node, incarnation);
                     take(node, frame, news -> announcer.receive(node, news));
                 });
@@ -359,9 +359,9 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         take(node, frame.retainedDuplicate(), copy -> GroupHost.forEachGroup(copy, id -> named.add(shardOf(id))));
         for (Shard shard : named) {
             ByteBuf own = frame.retainedDuplicate();
-            on(
-                    shard.loop(),
-                    () -> take(node, own, copy -> shard.host().receiveGroups(node, copy, id -> shardOf(id) == shard)));
+            shard.loop()
+                    .dispatch(() -> take(
+                            node, own, copy -> shard.host().receiveGroups(node, copy, id -> shardOf(id) == shard)));
         }
         frame.release();
     }
@@ -399,15 +399,6 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
             framesLost(node);
         } finally {
             frame.release();
-        }
-    }
-
-    /** Runs at once where the caller is on that loop already: a hop less, and the order is the same. */
-    private static void on(EventLoop loop, Runnable task) {
-        if (loop.inEventLoop()) {
-            task.run();
-        } else {
-            loop.execute(task);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.flotilla.broker.share;
 
 import io.flotilla.broker.env.Futures;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.frame.ErrorCode;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ChunkReader {
     private static final int CHUNK_BYTES = 1 << 20;
 
-    private final Replica replica;
+    private final ReplicaView replica;
     private final Executor blocking;
     private final Runnable onRead;
 
@@ -41,7 +41,7 @@ final class ChunkReader {
     private @Nullable ErrorCode failure;
 
     /** {@code onRead} runs after each read that {@link #get} could not wait for, and when reads resume after a failure. */
-    ChunkReader(Replica replica, Executor blocking, Runnable onRead) {
+    ChunkReader(ReplicaView replica, Executor blocking, Runnable onRead) {
         this.replica = replica;
         this.blocking = blocking;
         this.onRead = onRead;

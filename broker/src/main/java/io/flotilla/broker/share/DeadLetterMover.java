@@ -2,7 +2,7 @@ package io.flotilla.broker.share;
 
 import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.env.Futures;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.share.Status.State;
 import io.flotilla.broker.share.deadletter.DeadLetter;
 import io.flotilla.broker.share.deadletter.LetterRefusedException;
@@ -27,7 +27,7 @@ final class DeadLetterMover {
     private static final int FAILURES_UNTIL_BLOCKED = 3;
 
     private final String groupId;
-    private final Replica replica;
+    private final ReplicaView replica;
     private final Window window;
     private final ShareServices services;
     private final Runnable onChanged;
@@ -61,7 +61,7 @@ final class DeadLetterMover {
      */
     DeadLetterMover(
             String groupId,
-            Replica replica,
+            ReplicaView replica,
             Window window,
             ShareServices services,
             Runnable onChanged,
@@ -72,7 +72,7 @@ final class DeadLetterMover {
         this.services = services;
         this.onChanged = onChanged;
         this.onMovable = onMovable;
-        this.series = new DeadRecords.Key(groupId, replica.log().id().topic());
+        this.series = new DeadRecords.Key(groupId, replica.topic());
         services.metrics().dead().opened(series);
     }
 

@@ -2,7 +2,7 @@ package io.flotilla.broker.share;
 
 import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.config.GroupConfig.Waits;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.sharestate.ShareStateStore;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MeasureLagResponse.Queue;
@@ -21,7 +21,7 @@ final class Deliveries {
     private static final Logger LOG = LoggerFactory.getLogger(Deliveries.class);
 
     private final String groupId;
-    private final Replica replica;
+    private final ReplicaView replica;
     private final ShareServices services;
     private final Runnable wake;
     private final Window window;
@@ -47,7 +47,7 @@ final class Deliveries {
      */
     Deliveries(
             String groupId,
-            Replica replica,
+            ReplicaView replica,
             ShareStateStore.Loaded loaded,
             ShareServices services,
             Runnable wake,

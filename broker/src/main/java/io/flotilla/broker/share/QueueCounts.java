@@ -1,7 +1,7 @@
 package io.flotilla.broker.share;
 
 import io.flotilla.broker.config.GroupConfig.Delivery;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.share.Status.State;
 import io.flotilla.wire.message.MeasureLagResponse.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +11,7 @@ final class QueueCounts {
     private QueueCounts() {}
 
     static CompletableFuture<Queue> of(
-            Replica replica, Window window, DeliveryDelay delay, Delivery config, long nowMs) {
+            ReplicaView replica, Window window, DeliveryDelay delay, Delivery config, long nowMs) {
         Queue.Builder counts = Queue.builder()
                 .inFlight(window.count(status -> status.state() == State.ACQUIRED))
                 .backingOff(window.count(status -> status.state() == State.WAITING))
@@ -28,9 +28,9 @@ final class QueueCounts {
             return CompletableFuture.completedFuture(counts.delayed(end - first).build());
         }
         // A scrape must not wait for the object store, so tiered records count as delayed if the first local one is.
-        long localStart = replica.log().localStartOffset();
-        return replica.log()
-                .findByTimestamp(Math.max(0, nowMs - delayMs + 1), end)
+        long localStart = replica.offsets().localStartOffset();
+        return replica.reads()
+                .findLocalByTimestamp(Math.max(0, nowMs - delayMs + 1), end)
                 .thenApply(young -> young.offset() < 0 ? end : young.offset())
                 .thenApply(young -> counts.delayed(end - (young <= localStart ? first : Math.max(first, young)))
                         .build());

@@ -4,7 +4,7 @@ import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.config.properties.ShareStart;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Futures;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.Waiters;
 import io.flotilla.broker.sharestate.ShareKey;
 import io.flotilla.broker.sharestate.ShareState;
@@ -38,7 +38,7 @@ final class SharePartition {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final ShareKey key;
-    private final Replica replica;
+    private final ReplicaView replica;
     private final int term;
     private final ShareServices services;
     private final Consumer<SharePartition> onClose;
@@ -57,7 +57,7 @@ final class SharePartition {
     private boolean closed;
     private long lastFetchNanos;
 
-    SharePartition(ShareKey key, Replica replica, ShareServices services, Consumer<SharePartition> onClose) {
+    SharePartition(ShareKey key, ReplicaView replica, ShareServices services, Consumer<SharePartition> onClose) {
         this.key = key;
         this.replica = replica;
         this.term = replica.term();
@@ -72,7 +72,7 @@ final class SharePartition {
     }
 
     /** Any thread. */
-    Replica replica() {
+    ReplicaView replica() {
         return replica;
     }
 

@@ -3,7 +3,7 @@ package io.flotilla.broker.share;
 import io.flotilla.broker.config.GroupConfig.Delivery;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.metrics.SeriesSource;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.sharestate.ShareKey;
 import io.flotilla.broker.sharestate.ShareState;
 import io.flotilla.wire.message.MeasureLagResponse.Queue;
@@ -36,7 +36,7 @@ public final class SharePartitions {
      * @param watcher runs once on the replica's loop after {@link Acquired.Later}, unless the member has tried again. It must only
      *     submit a task
      */
-    public Acquired acquire(Replica replica, String groupId, Demand demand, Runnable watcher) {
+    public Acquired acquire(ReplicaView replica, String groupId, Demand demand, Runnable watcher) {
         SharePartition partition = find(replica, groupId);
         if (partition == null) {
             if (!replica.isLeading()) {
@@ -60,7 +60,7 @@ public final class SharePartitions {
     }
 
     /** Notices a reset or deletion of the group's state, which nobody announces. For when a member starts to read a partition. */
-    public void verify(Replica replica, String groupId) {
+    public void verify(ReplicaView replica, String groupId) {
         SharePartition partition = find(replica, groupId);
         if (partition != null) {
             partition.verify();
@@ -74,7 +74,7 @@ public final class SharePartitions {
      * @param acknowledgements at least one; ascending and disjoint
      */
     public CompletionStage<AcknowledgeResult> acknowledge(
-            Replica replica, String groupId, String memberId, List<Acknowledgement> acknowledgements) {
+            ReplicaView replica, String groupId, String memberId, List<Acknowledgement> acknowledgements) {
         SharePartition partition = find(replica, groupId);
         if (partition != null) {
             return partition.acknowledge(memberId, acknowledgements);
@@ -95,7 +95,7 @@ public final class SharePartitions {
     }
 
     /** Counts a group's records by state, given its stored start offset. Loads no state: without one, only the delay holds records back. */
-    public CompletableFuture<Queue> count(Replica replica, String groupId, long startOffset) {
+    public CompletableFuture<Queue> count(ReplicaView replica, String groupId, long startOffset) {
         SharePartition partition = find(replica, groupId);
         CompletableFuture<Queue> loaded = partition == null ? null : partition.count(startOffset);
         if (loaded != null) {
@@ -137,7 +137,7 @@ public final class SharePartitions {
         return open.size();
     }
 
-    private @Nullable SharePartition find(Replica replica, String groupId) {
+    private @Nullable SharePartition find(ReplicaView replica, String groupId) {
         SharePartition partition = open.get(new ShareKey(groupId, replica.id()));
         if (partition != null && !partition.isCurrent()) {
             partition.close();

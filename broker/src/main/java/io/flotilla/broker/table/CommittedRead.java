@@ -1,6 +1,6 @@
 package io.flotilla.broker.table;
 
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
@@ -19,7 +19,7 @@ final class CommittedRead {
     /** The topic's limit may have been higher when a batch arrived. */
     private static final int MIN_BATCH_LIMIT = 256 << 20;
 
-    private final Replica replica;
+    private final ReplicaView replica;
     private final Executor blocking;
     private final int maxBytes;
     private final long logStart;
@@ -28,21 +28,21 @@ final class CommittedRead {
     /** The first offset that the table needs; at most {@link #from}. */
     private final long needed;
 
-    private CommittedRead(Replica replica, Executor blocking, long offset, int maxBytes) {
+    private CommittedRead(ReplicaView replica, Executor blocking, long offset, int maxBytes) {
         this.replica = replica;
         this.blocking = blocking;
         this.maxBytes = maxBytes;
         this.logStart = replica.logStartOffset();
         this.stableEnd = replica.lastStableOffset();
         this.from = Math.max(offset, logStart);
-        this.needed = offset < 0 ? Math.min(from, replica.tableHold().firstHeldOffset()) : offset;
+        this.needed =
+                offset < 0 ? Math.min(from, replica.retention().tableHold().firstHeldOffset()) : offset;
     }
 
     /** Any thread. */
-    static CompletableFuture<CommittedRecords> start(Replica replica, Executor blocking, long offset, int maxBytes) {
-        return CompletableFuture.completedFuture(null)
-                .thenComposeAsync(
-                        nothing -> new CommittedRead(replica, blocking, offset, maxBytes).run(), replica.loop());
+    static CompletableFuture<CommittedRecords> start(
+            ReplicaView replica, Executor blocking, long offset, int maxBytes) {
+        return replica.loop().call(() -> new CommittedRead(replica, blocking, offset, maxBytes).run());
     }
 
     private CompletableFuture<CommittedRecords> run() {
@@ -60,7 +60,7 @@ final class CommittedRead {
                 batches.bytes().release();
                 // The read passed only what compaction has emptied.
                 return nothingUpTo(
-                        Math.max(from, Math.min(stableEnd, replica.log().offsetAfter(batches.lastIndex()))));
+                        Math.max(from, Math.min(stableEnd, replica.offsets().offsetAfter(batches.lastIndex()))));
             }
             long pauseMs =
                     replica.directory().background().record(batches.bytes().readableBytes());
@@ -92,12 +92,9 @@ final class CommittedRead {
     }
 
     private CompletableFuture<Void> pause(long ms) {
-        if (ms == 0) {
-            return CompletableFuture.completedFuture(null);
-        }
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        replica.loop().schedule(() -> over.complete(null), ms);
-        return over;
+        return ms == 0
+                ? CompletableFuture.completedFuture(null)
+                : replica.loop().delay(ms);
     }
 
     /** Off the loop, because the bytes may still be in their file. */

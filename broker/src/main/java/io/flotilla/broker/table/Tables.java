@@ -9,7 +9,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTablesResponse.Table;
@@ -53,7 +53,7 @@ public final class Tables implements TableHost {
 
     @Override
     public CompletableFuture<CommittedRecords> read(PartitionId partition, long offset, int maxBytes) {
-        Replica replica = replicas.get(partition);
+        ReplicaView replica = replicas.get(partition);
         return replica == null
                 ? CompletableFuture.failedFuture(new ApiException(
                         ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -63,13 +63,13 @@ public final class Tables implements TableHost {
 
     @Override
     public void exported(PartitionId partition, String table, long nextOffset) {
-        Replica replica = replicas.get(partition);
+        ReplicaView replica = replicas.get(partition);
         TopicInfo topic = metadata.get().topic(partition.topicId());
         if (replica != null && topic != null) {
             replica.loop().execute(() -> {
                 if (table.equals(
                         replica.config().iceberg().tableName(topic.name(), config.get(IcebergProperties.NAMESPACE)))) {
-                    replica.tableHold().exported(nextOffset);
+                    replica.retention().tableHold().exported(nextOffset);
                 }
             });
         }
@@ -116,7 +116,7 @@ public final class Tables implements TableHost {
     }
 
     private boolean commitsHere(TopicInfo topic) {
-        Replica first = replicas.get(new PartitionId(topic.id(), 0));
+        ReplicaView first = replicas.get(new PartitionId(topic.id(), 0));
         return first != null && first.isLeading();
     }
 

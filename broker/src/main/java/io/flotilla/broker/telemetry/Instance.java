@@ -101,8 +101,4 @@ final class Instance {
     Selection selection() {
         return selection;
     }
-
-    int subscriptionId() {
-        return subscriptionId;
-    }
 }

@@ -1,7 +1,7 @@
 package io.flotilla.broker.tier;
 
 import io.flotilla.broker.coordinator.NotLeaderException;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.broker.tier.generation.SavedGeneration;
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class CopySweep implements Job {
     private final Leadership leader;
-    private final Replica replica;
+    private final ReplicaView replica;
     private final PartitionCopy copy;
     private final ManifestBackup manifest;
     private final TierServices services;

@@ -5,7 +5,6 @@ import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.broker.tier.generation.Slots;
 import io.flotilla.log.LogBackup;
-import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -28,7 +27,6 @@ final class CopyUploads implements Job {
     private static final int SMALL_OBJECT_BYTES = 512 << 10;
 
     private final Leadership leader;
-    private final PartitionLog log;
     private final PartitionCopy copy;
     private final TierServices services;
     private final Slots slots;
@@ -48,12 +46,11 @@ final class CopyUploads implements Job {
 
     CopyUploads(Leadership leader, PartitionCopy copy, TierServices services, Slots slots) {
         this.leader = leader;
-        this.log = leader.replica().log();
         this.copy = copy;
         this.services = services;
         this.slots = slots;
         this.nonces = services.environment().random().newGenerator();
-        this.isUrgent = log.id().topic().equals(TopicNames.SCHEMAS);
+        this.isUrgent = leader.replica().topic().equals(TopicNames.SCHEMAS);
     }
 
     @Override
@@ -65,17 +62,18 @@ final class CopyUploads implements Job {
     public boolean isDue() {
         // After tiering is switched off, the log start first moves to the local start.
         if (copy.mode() != BackupMode.COPIED
-                || log.localStartOffset() > log.logStartOffset()
+                || leader.log().localStartOffset() > leader.log().logStartOffset()
                 || services.elapsedMs() < pausedUntilMs) {
             return false;
         }
         Generation saved = copy.saved().generation();
         return copy.draft != null
                 || !copy.saved().exists()
-                || saved.startOffset() != log.logStartOffset()
+                || saved.startOffset() != leader.log().logStartOffset()
                 || isWornOut()
-                || log.backup().hasDivergedFrom(saved)
-                || (saved.endOffset() < log.lastStableOffset() && (isUrgent || services.elapsedMs() >= nextRoundMs));
+                || leader.log().backup().hasDivergedFrom(saved)
+                || (saved.endOffset() < leader.log().lastStableOffset()
+                        && (isUrgent || services.elapsedMs() >= nextRoundMs));
     }
 
     /** Whether the next upload replaces the saved generation instead of extending it. */
@@ -88,14 +86,14 @@ final class CopyUploads implements Job {
         boolean isOld = nowMs() - saved.objects().get(0).uploadedMs()
                 >= services.settings().generationMaxAgeMs();
         return copy.missingKey != null
-                || copy.savedBatchBytes() > MAX_GROWTH * log.sizeInBytes()
+                || copy.savedBatchBytes() > MAX_GROWTH * leader.log().sizeInBytes()
                 || (objects > MAX_SMALL_OBJECTS && objects > MAX_SMALL_OBJECTS + explainedObjects())
-                || (isOld && log.backup().isCleanerThan(saved));
+                || (isOld && leader.log().backup().isCleanerThan(saved));
     }
 
     /** More than a new generation would have. */
     private long explainedObjects() {
-        return log.segments().size()
+        return leader.log().segments().size()
                 + 2
                         * copy.savedBytes()
                         / Math.min(SMALL_OBJECT_BYTES, services.settings().objectBytes());
@@ -115,19 +113,20 @@ final class CopyUploads implements Job {
             // Tells later leaders that there may be objects to sweep.
             return copy.save(Generation.EMPTY, SavedGeneration.NEVER);
         } else if (copy.draft == null
-                && log.backup().hasDivergedFrom(copy.saved().generation())) {
+                && leader.log().backup().hasDivergedFrom(copy.saved().generation())) {
             return copy.supersede();
         }
-        Generation draft = (copy.draft == null ? beginRound() : copy.draft).from(log.logStartOffset());
+        Generation draft = (copy.draft == null ? beginRound() : copy.draft)
+                .from(leader.log().logStartOffset());
         copy.draft = draft;
         // A long round saves its progress, so that the next leader can continue from there.
         boolean isOverdue = draft.endOffset() > minEndOffset && services.elapsedMs() >= nextRoundMs;
         if (draft.endOffset() >= targetOffset || isOverdue) {
             return finishRound(draft);
-        } else if (log.backup().isStale(draft)) {
+        } else if (leader.log().backup().isStale(draft)) {
             copy.draft = Generation.EMPTY;
             copy.hasGarbage = true;
-        } else if (log.backup().canUpload(draft.endOffset())) {
+        } else if (leader.log().backup().canUpload(draft.endOffset())) {
             return upload(draft);
         } else {
             pause(1);
@@ -140,17 +139,17 @@ final class CopyUploads implements Job {
         aimAtStableOffset();
         minEndOffset = saved.endOffset();
         nextRoundMs = services.elapsedMs() + services.settings().copyIntervalMs();
-        if (saved.startOffset() < log.logStartOffset()
+        if (saved.startOffset() < leader.log().logStartOffset()
                 && !leader.replica().config().compact()
                 && copy.missingKey == null) {
             // Retention shrinks it without an upload. The next round judges what is left.
             return saved;
         }
-        return saved.startOffset() > log.logStartOffset() || isWornOut() ? Generation.EMPTY : saved;
+        return saved.startOffset() > leader.log().logStartOffset() || isWornOut() ? Generation.EMPTY : saved;
     }
 
     private void aimAtStableOffset() {
-        targetOffset = log.lastStableOffset();
+        targetOffset = leader.log().lastStableOffset();
         targetMs = nowMs();
     }
 
@@ -159,11 +158,12 @@ final class CopyUploads implements Job {
     }
 
     private CompletableFuture<Void> upload(Generation draft) {
-        if (log.backup().isCompactedFrom(draft.endOffset())) {
+        if (leader.log().backup().isCompactedFrom(draft.endOffset())) {
             aimAtStableOffset();
             minEndOffset = targetOffset;
         }
-        LogBackup.Upload upload = log.backup()
+        LogBackup.Upload upload = leader.log()
+                .backup()
                 .nextUpload(
                         draft,
                         targetOffset,
@@ -180,7 +180,8 @@ final class CopyUploads implements Job {
     /** Files that retention or another leader's snapshot took away meanwhile are not corrupt. */
     private Optional<Generation> explain(Generation draft, Throwable failure) {
         leader.requireCurrent();
-        if (!(failure instanceof ObjectStoreException) && draft.endOffset() < log.localStartOffset()) {
+        if (!(failure instanceof ObjectStoreException)
+                && draft.endOffset() < leader.log().localStartOffset()) {
             return Optional.empty();
         } else if (failure instanceof DamagedLogException corruption) {
             leader.replica().damaged(corruption.damage());

@@ -1,7 +1,6 @@
 package io.flotilla.broker.tier;
 
-import io.flotilla.broker.replica.Replica;
-import io.flotilla.log.PartitionLog;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.ObjectStore;
@@ -15,14 +14,12 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Expiry implements Job {
     private final Leadership leader;
-    private final Replica replica;
-    private final PartitionLog log;
+    private final ReplicaView replica;
     private final StoreCalls store;
 
     Expiry(Leadership leader, StoreCalls store) {
         this.leader = leader;
         this.replica = leader.replica();
-        this.log = replica.log();
         this.store = store;
     }
 
@@ -33,21 +30,21 @@ final class Expiry implements Job {
 
     @Override
     public boolean isDue() {
-        return !log.tiering().expiredObjects().isEmpty() || mayDiscard();
+        return !leader.log().tiering().expiredObjects().isEmpty() || mayDiscard();
     }
 
     /** Whether tiering was switched off, and retention has moved the log start to what every replica has on its disk. */
     private boolean mayDiscard() {
-        Manifest manifest = log.manifest();
+        Manifest manifest = leader.log().manifest();
         return replica.config().tiering().discards()
                 && !replica.isCleanupPaused()
                 && !manifest.isEmpty()
-                && log.logStartOffset() >= manifest.localStartOffset();
+                && leader.log().logStartOffset() >= manifest.localStartOffset();
     }
 
     @Override
     public CompletableFuture<?> run() {
-        List<RemoteObject> expired = firstPage(log.tiering().expiredObjects());
+        List<RemoteObject> expired = firstPage(leader.log().tiering().expiredObjects());
         if (expired.isEmpty()) {
             return discard();
         }
@@ -61,9 +58,9 @@ final class Expiry implements Job {
      * on. What is not deleted here is an orphan for the {@link Sweep}.
      */
     private CompletableFuture<?> discard() {
-        List<RemoteObject> rest = firstPage(log.manifest().objects());
-        return leader.commit(new ManifestChange.Cleared(log.logStartOffset()))
-                .thenCompose(nothing -> delete(log.manifest().isEmpty() ? rest : List.of()));
+        List<RemoteObject> rest = firstPage(leader.log().manifest().objects());
+        return leader.commit(new ManifestChange.Cleared(leader.log().logStartOffset()))
+                .thenCompose(nothing -> delete(leader.log().manifest().isEmpty() ? rest : List.of()));
     }
 
     private static List<RemoteObject> firstPage(List<RemoteObject> objects) {

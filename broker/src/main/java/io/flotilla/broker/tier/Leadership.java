@@ -1,7 +1,8 @@
 package io.flotilla.broker.tier;
 
 import io.flotilla.broker.coordinator.NotLeaderException;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.log.StoredRecords;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.Origin;
 import java.util.concurrent.CompletableFuture;
@@ -12,10 +13,14 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param origin where the partition's own objects are
  */
-record Leadership(Replica replica, int term, Origin origin) {
+record Leadership(ReplicaView replica, int term, Origin origin) {
     /** Whether the replica leads in this term and has committed in it, so that it knows the whole manifest. Any thread. */
     boolean isCurrent() {
         return replica.isLeading() && replica.term() == term;
+    }
+
+    StoredRecords log() {
+        return replica.stored();
     }
 
     /** Throws {@link NotLeaderException} unless {@link #isCurrent}. */
@@ -28,6 +33,6 @@ record Leadership(Replica replica, int term, Origin origin) {
     /** Commits a change of the manifest. Call it on the replica's loop, where it also completes. */
     CompletableFuture<Void> commit(ManifestChange change) {
         requireCurrent();
-        return replica.changeManifest(change);
+        return replica.writes().changeManifest(change);
     }
 }

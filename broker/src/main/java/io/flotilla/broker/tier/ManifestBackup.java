@@ -3,7 +3,6 @@ package io.flotilla.broker.tier;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.backup.SavedPartition;
-import io.flotilla.log.PartitionLog;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ManifestBackup implements Job {
     private final Leadership leader;
-    private final PartitionLog log;
     private final TierServices services;
 
     // As last saved in this term; -1 before that.
@@ -23,7 +21,6 @@ final class ManifestBackup implements Job {
 
     ManifestBackup(Leadership leader, TierServices services) {
         this.leader = leader;
-        this.log = leader.replica().log();
         this.services = services;
     }
 
@@ -37,14 +34,15 @@ final class ManifestBackup implements Job {
         if (!leader.replica().isTiered()) {
             return false;
         }
-        return log.logStartOffset() != savedStart
-                || (log.manifest().endOffset() != savedEnd && services.elapsedMs() >= dueMs);
+        return leader.log().logStartOffset() != savedStart
+                || (leader.log().manifest().endOffset() != savedEnd && services.elapsedMs() >= dueMs);
     }
 
     @Override
     public CompletableFuture<?> run() {
-        SavedPartition partition = new SavedPartition(log.logStartOffset(), log.manifest());
-        Revision revision = new Revision(leader.term(), log.committedIndex());
+        SavedPartition partition =
+                new SavedPartition(leader.log().logStartOffset(), leader.log().manifest());
+        Revision revision = new Revision(leader.term(), leader.log().committedIndex());
         return services.store()
                 .run(leader.replica().loop(), store -> {
                     leader.requireCurrent();

@@ -1,6 +1,6 @@
 package io.flotilla.broker.tier;
 
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.broker.tier.generation.SavedGeneration;
@@ -52,8 +52,8 @@ final class PartitionCopy {
     }
 
     BackupMode mode() {
-        Replica replica = leader.replica();
-        return BackupMode.of(replica.log().id().topic(), replica.config().tiering(), formatVersion.getAsInt());
+        ReplicaView replica = leader.replica();
+        return BackupMode.of(replica.topic(), replica.config().tiering(), formatVersion.getAsInt());
     }
 
     boolean isLoaded() {

@@ -55,7 +55,7 @@ final class Sweep implements Job {
 
     private List<String> orphans(ObjectStore.Page page) {
         leader.requireCurrent();
-        Manifest manifest = leader.replica().log().manifest();
+        Manifest manifest = leader.log().manifest();
         return page.objects().stream()
                 .map(ObjectStore.Listed::key)
                 .filter(key -> ObjectName.parse(key.substring(prefix.length()))

@@ -2,7 +2,7 @@ package io.flotilla.broker.tier;
 
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.env.Futures;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.generation.Slots;
 import io.flotilla.log.remote.Manifest;
@@ -106,7 +106,7 @@ final class TieredPartition {
     }
 
     private void measure() {
-        Manifest manifest = leader.replica().log().manifest();
+        Manifest manifest = leader.log().manifest();
         if (manifest.index() != measured.index()) {
             measured = manifest;
             storedBytes = manifest.sizeInBytes();
@@ -118,7 +118,7 @@ final class TieredPartition {
 
     /** How far the partition is saved now. */
     BackupStatus status() {
-        Replica replica = leader.replica();
+        ReplicaView replica = leader.replica();
         return new BackupStatus(
                 replica.id(),
                 savedOffset(),

@@ -4,7 +4,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.TieredPartition.Gauges;
 import io.flotilla.broker.tier.generation.Slots;
 import io.flotilla.log.remote.Origin;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public final class TieredPartitions {
     private final EventLoop loop;
     private final String clusterId;
-    private final Supplier<Collection<Replica>> replicas;
+    private final Supplier<Collection<? extends ReplicaView>> replicas;
     private final TierServices services;
     private final IntSupplier formatVersion;
     /** Copies leave half of the threads to tiering, the cluster's state and commands. */
@@ -40,7 +40,7 @@ public final class TieredPartitions {
     public TieredPartitions(
             EventLoop loop,
             String clusterId,
-            Supplier<Collection<Replica>> replicas,
+            Supplier<Collection<? extends ReplicaView>> replicas,
             IntSupplier formatVersion,
             TierServices services) {
         this.loop = loop;
@@ -85,14 +85,14 @@ public final class TieredPartitions {
 
     private void poll() {
         partitions.values().removeIf(partition -> hasEnded(partition.leader()));
-        for (Replica replica : replicas.get()) {
+        for (ReplicaView replica : replicas.get()) {
             if (replica.isLeading()) {
                 partitions.computeIfAbsent(replica.id(), id -> create(replica));
             }
         }
         Gauges sum = Gauges.NONE;
         for (TieredPartition partition : partitions.values()) {
-            Replica replica = partition.leader().replica();
+            ReplicaView replica = partition.leader().replica();
             if (replica.isLeading()) {
                 replica.loop().execute(partition::poll);
                 sum = sum.plus(partition.gauges());
@@ -105,7 +105,7 @@ public final class TieredPartitions {
         return leader.replica().term() != leader.term() || !leader.replica().isServing();
     }
 
-    private TieredPartition create(Replica replica) {
+    private TieredPartition create(ReplicaView replica) {
         Origin origin =
                 new Origin(clusterId, replica.id().topicId(), replica.id().partition());
         return new TieredPartition(new Leadership(replica, replica.term(), origin), services, formatVersion, copySlots);

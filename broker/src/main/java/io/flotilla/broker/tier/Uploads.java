@@ -1,7 +1,7 @@
 package io.flotilla.broker.tier;
 
 import io.flotilla.broker.config.properties.Tiering;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.LogTiering;
 import io.flotilla.log.PlannedUpload;
 import io.flotilla.log.model.DamagedLogException;
@@ -17,7 +17,7 @@ final class Uploads implements Job {
     private static final long NOT_WAITING = Long.MAX_VALUE;
 
     private final Leadership leader;
-    private final Replica replica;
+    private final ReplicaView replica;
     private final TierServices services;
     private final RandomGenerator nonces;
 
@@ -35,7 +35,7 @@ final class Uploads implements Job {
     Uploads(Leadership leader, TierServices services) {
         this.leader = leader;
         this.replica = leader.replica();
-        this.log = replica.log().tiering();
+        this.log = replica.stored().tiering();
         this.services = services;
         this.nonces = services.environment().random().newGenerator();
     }
@@ -49,7 +49,7 @@ final class Uploads implements Job {
     void refresh() {
         Tiering tiering = replica.config().tiering();
         if (tiering.uploads()) {
-            log = replica.log()
+            log = replica.stored()
                     .tiering()
                     .delayedBy(
                             tiering.copyLagMs(),
@@ -109,7 +109,7 @@ final class Uploads implements Job {
                     if (log.uploadOffset() >= stableOffset) {
                         waitingSinceMs = plannedMs;
                     }
-                    replica.enforceRetention();
+                    replica.retention().enforceRetention();
                 });
     }
 
@@ -131,7 +131,7 @@ final class Uploads implements Job {
 
     /** Files that retention or another leader's snapshot took away meanwhile are not corrupt. */
     private void reportCorruption(PlannedUpload upload, DamagedLogException corruption) {
-        if (leader.isCurrent() && upload.fromOffset() >= replica.log().localStartOffset()) {
+        if (leader.isCurrent() && upload.fromOffset() >= replica.offsets().localStartOffset()) {
             replica.damaged(corruption.damage());
         }
     }
@@ -139,7 +139,7 @@ final class Uploads implements Job {
     private CompletableFuture<Void> commit(PreparedObject prepared) {
         ManifestChange change =
                 new ManifestChange.Uploaded(prepared.object(), prepared.epochs(), replica.logStartOffset());
-        if (leader.isCurrent() && !replica.log().manifest().accepts(change)) {
+        if (leader.isCurrent() && !replica.stored().manifest().accepts(change)) {
             throw new IllegalStateException(prepared.object().key() + " does not continue the manifest");
         }
         return leader.commit(change);

@@ -8,7 +8,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metrics.Counter;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TransactionOutcome;
@@ -46,7 +46,7 @@ public final class HangingTransactions {
     private final Clock clock;
     private final Counter ended;
 
-    private record Suspect(Replica replica, int term, TxnPartition partition, OpenTransaction open) {}
+    private record Suspect(ReplicaView replica, int term, TxnPartition partition, OpenTransaction open) {}
 
     public HangingTransactions(
             ClusterView cluster,
@@ -69,7 +69,7 @@ public final class HangingTransactions {
     public CompletableFuture<Void> check(long minAgeMs) {
         MetadataImage image = cluster.image();
         List<CompletableFuture<List<Suspect>>> found = new ArrayList<>();
-        for (Replica replica : replicas.with(Duty.TRANSACTIONS)) {
+        for (ReplicaView replica : replicas.with(Duty.TRANSACTIONS)) {
             if (replica.isLeading()) {
                 found.add(CompletableFuture.supplyAsync(() -> suspects(replica, image, minAgeMs), replica.loop()));
             }
@@ -78,7 +78,7 @@ public final class HangingTransactions {
                 .thenCompose(lists -> ask(lists.stream().flatMap(List::stream).toList()));
     }
 
-    private List<Suspect> suspects(Replica replica, MetadataImage image, long minAgeMs) {
+    private List<Suspect> suspects(ReplicaView replica, MetadataImage image, long minAgeMs) {
         TopicInfo topic = image.topic(replica.id().topicId());
         if (topic == null || !replica.isLeading() || replica.mirror().isClosed()) {
             return List.of();
@@ -134,7 +134,7 @@ public final class HangingTransactions {
     /** A healthy transaction may have ended while the coordinators answered, and the producer may have begun its next one. */
     @SuppressWarnings("FutureReturnValueIgnored") // After a failure, the next check finds the transaction again.
     private void end(Suspect suspect, TransactionOutcome outcome) {
-        Replica replica = suspect.replica();
+        ReplicaView replica = suspect.replica();
         OpenTransaction open = suspect.open();
         if (!replica.isLeading()
                 || replica.term() != suspect.term()

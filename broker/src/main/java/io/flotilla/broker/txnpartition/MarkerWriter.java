@@ -6,7 +6,7 @@ import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TxnPartition;
@@ -46,7 +46,7 @@ public final class MarkerWriter {
             return groups.appendMarker(id, marker, transactionVersion)
                     .handle((nothing, failure) -> failure == null ? ErrorCode.NONE : asPartitionError(failure));
         }
-        Replica replica = replicas.get(id);
+        ReplicaView replica = replicas.get(id);
         if (replica == null) {
             return CompletableFuture.completedFuture(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }

@@ -1,7 +1,7 @@
 package io.flotilla.broker.txnpartition;
 
 import io.flotilla.broker.coordinator.VerificationGuard;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.txn.ProducerEpoch;
@@ -32,7 +32,7 @@ public final class VerifiedAppends {
     /** Has an entry exactly while the head of its queue is being verified. */
     private final Map<Key, Queue<Append>> queues = new ConcurrentHashMap<>();
 
-    private record Key(Replica replica, long producerId) {}
+    private record Key(ReplicaView replica, long producerId) {}
 
     /**
      * One partition's part of a Produce request.
@@ -60,7 +60,7 @@ public final class VerifiedAppends {
     }
 
     /** Appends a batch as {@link io.flotilla.broker.replica.ReplicaWrites#produce} does, once it is verified. Call on the replica's loop; ownership passes. */
-    public void produce(Replica replica, Append append) {
+    public void produce(ReplicaView replica, Append append) {
         // Before the verification: a mirror drops markers, so it could not tell that one has overtaken the answer.
         ProduceResult refusal = replica.mirror().refusal();
         if (refusal != null) {
@@ -82,7 +82,7 @@ public final class VerifiedAppends {
 
     @SuppressWarnings("FutureReturnValueIgnored") // The verifier never fails.
     private void drain(Key key, Queue<Append> queue) {
-        Replica replica = key.replica();
+        ReplicaView replica = key.replica();
         for (Append next = queue.peek(); next != null; next = queue.peek()) {
             TransactionVerifier.Writer writer = next.writer();
             VerificationGuard guard = replica.transactions()
@@ -117,7 +117,7 @@ public final class VerifiedAppends {
         drain(key, queue);
     }
 
-    private static void append(Replica replica, Append append, VerificationGuard guard) {
+    private static void append(ReplicaView replica, Append append, VerificationGuard guard) {
         replica.writes().produce(append.batch(), guard, append.acks(), append.deadlineNanos(), append.done());
     }
 

@@ -6,7 +6,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ErrorCode;
@@ -39,7 +39,7 @@ public final class CheckedAppends {
      * @param accepted takes over the batch, and gets the nanoseconds that it waited
      */
     public record Append(
-            Replica replica,
+            ReplicaView replica,
             ByteBuf batch,
             RecordChecker.@Nullable Check check,
             LongConsumer accepted,
@@ -56,7 +56,7 @@ public final class CheckedAppends {
     /** By connection id. Has an entry exactly while the head of its queue is being checked. */
     private final Map<Long, Queue<Waiting>> queues = new ConcurrentHashMap<>();
 
-    private final Map<Replica, Long> heldBytes = new ConcurrentHashMap<>();
+    private final Map<ReplicaView, Long> heldBytes = new ConcurrentHashMap<>();
 
     /** Takes null on a broker without a schema registry, which then accepts nothing for validated topics. */
     public CheckedAppends(@Nullable RecordChecker checker, Clock clock, Metrics metrics) {
@@ -69,7 +69,7 @@ public final class CheckedAppends {
     }
 
     /** Starts the check of a batch; null if the topic asks for none. */
-    public RecordChecker.@Nullable Check begin(String topic, Replica replica) {
+    public RecordChecker.@Nullable Check begin(String topic, ReplicaView replica) {
         SchemaValidation settings = replica.config().validation();
         if (!settings.isOn()) {
             return null;
@@ -78,7 +78,7 @@ public final class CheckedAppends {
     }
 
     /** The bytes of the batches that wait here for a partition. */
-    public long heldBytes(Replica replica) {
+    public long heldBytes(ReplicaView replica) {
         return heldBytes.getOrDefault(replica, 0L);
     }
 
@@ -157,13 +157,13 @@ public final class CheckedAppends {
             short epoch = batch.producerEpoch();
             int first = batch.baseSequence();
             int last = batch.lastSequence();
-            Replica replica = append.replica();
+            ReplicaView replica = append.replica();
             replica.loop().execute(() -> replica.writes().expectRetry(producerId, epoch, first, last));
         }
     }
 
     /** All clients retry NOT_ENOUGH_REPLICAS, but do not look for another leader after it. */
-    private static ProduceResult retry(Replica replica, Throwable cause) {
+    private static ProduceResult retry(ReplicaView replica, Throwable cause) {
         return ProduceResult.failed(
                 replica.isLeading() ? ErrorCode.NOT_ENOUGH_REPLICAS : replica.unavailable(),
                 "the records cannot be validated now: " + cause.getMessage());

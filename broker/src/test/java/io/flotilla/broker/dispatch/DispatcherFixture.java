@@ -2,9 +2,13 @@ package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.api.security.SaslHandshakeHandler;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.quota.QuotaWindows;
+import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.BrokerIdentity;
 import io.flotilla.broker.request.Gatekeeper;
 import io.flotilla.broker.request.HandlerTable;
@@ -55,7 +59,7 @@ public abstract class DispatcherFixture {
             new TestHandler<>(ApiKey.DESCRIBE_GROUPS, false, error -> null);
     String clusterId;
     final Metrics metrics = new Metrics();
-    public final Dispatcher dispatcher = new Dispatcher(
+    public final Dispatcher dispatcher = newDispatcher(
             new HandlerTable(
                     List.of(heartbeats, fetches, produces, describes, new SaslHandshakeHandler()),
                     Gatekeeper.OFF,
@@ -113,5 +117,24 @@ public abstract class DispatcherFixture {
     public ErrorCode heartbeatResponse(int correlationId) {
         var response = (HeartbeatResponse) client.response(ApiKey.HEARTBEAT, VERSION, correlationId);
         return ErrorCode.of(response.errorCode());
+    }
+
+    /** Creates a dispatcher without quotas and steering. */
+    public static Dispatcher newDispatcher(
+            HandlerTable table,
+            RequestLimits limits,
+            ControllerForwarder forwarder,
+            EventLoop largeRequestLoop,
+            Clock clock,
+            Metrics metrics) {
+        return new Dispatcher(
+                table,
+                limits,
+                forwarder,
+                new Quotas(QuotaWindows.DEFAULT, clock, metrics),
+                null,
+                largeRequestLoop,
+                clock,
+                metrics);
     }
 }

@@ -110,7 +110,7 @@ class ForwardingTest {
     private Dispatcher dispatcher(int nodeId, Handler<?, ?> handler, Peers peers) {
         Metrics metrics = new Metrics();
         ControllerForwarder forwarder = new ControllerForwarder(nodeId, partition -> leader, peers, loop);
-        return new Dispatcher(
+        return DispatcherFixture.newDispatcher(
                 new HandlerTable(List.of(handler), Optional::empty, loop, metrics),
                 RequestLimits.of(new MemoryPlan(128 << 20, 128 << 20, () -> 0)),
                 forwarder,

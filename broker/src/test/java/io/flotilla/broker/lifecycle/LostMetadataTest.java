@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.SmallFiles;
@@ -181,7 +182,7 @@ class LostMetadataTest {
         cluster.cutOff(survivor);
         cluster.loop.execute(() -> metadata(lost)
                 .writes()
-                .produce(Batches.of("a move"), cluster.loop.nanoTime() + 1_000_000_000, result -> {}));
+                .produce(Batches.of("a move"), Acks.MAJORITY, cluster.loop.nanoTime() + 1_000_000_000, result -> {}));
         cluster.await(() -> metadata(killed).highWatermark() == 1);
         cluster.kill(killed);
         cluster.kill(lost);

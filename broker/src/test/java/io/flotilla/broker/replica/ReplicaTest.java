@@ -207,7 +207,7 @@ class ReplicaTest {
         Replica replica = cluster.replica(follower);
         CompletableFuture<ErrorCode> mayAnswer = new CompletableFuture<>();
         cluster.loop.execute(() -> {
-            GroupListener events = replica.groupListener();
+            GroupListener events = replica.events;
             events.roleChanged(Role.LEADER, follower, replica.term() + 1);
             events.committed(replica.log().committedIndex());
             mayAnswer.complete(replica.checkLeading());
@@ -225,7 +225,7 @@ class ReplicaTest {
         Replica replica = cluster.replica(leader);
         CompletableFuture<ErrorCode> mayAnswer = new CompletableFuture<>();
         cluster.loop.execute(() -> {
-            GroupListener events = replica.groupListener();
+            GroupListener events = replica.events;
             events.roleChanged(Role.LEADER, leader, replica.term() + 1);
             mayAnswer.complete(replica.checkLeading());
             events.roleChanged(Role.FOLLOWER, follower, replica.term() + 1);

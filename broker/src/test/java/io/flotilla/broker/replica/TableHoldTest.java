@@ -34,7 +34,8 @@ class TableHoldTest {
 
     private void exported(long offset) {
         cluster.brokersRunning(true)
-                .forEach(broker -> cluster.replica(broker).tableHold().exported(offset));
+                .forEach(broker ->
+                        cluster.replica(broker).retention().tableHold().exported(offset));
     }
 
     private long startAfter(long ms) {

@@ -3,8 +3,6 @@ package io.flotilla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.ScarceMemory;
-import io.flotilla.broker.api.internal.RangeChecksumHandler;
-import io.flotilla.broker.api.internal.ReadCommittedHandler;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.coordinator.OneLoop;
@@ -18,6 +16,8 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.maintenance.Cleaner;
 import io.flotilla.broker.maintenance.Compaction;
+import io.flotilla.broker.maintenance.RangeChecksumHandler;
+import io.flotilla.broker.maintenance.ReadCommittedHandler;
 import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.memory.MemoryPlan;

@@ -2,6 +2,7 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.core.Role;
@@ -195,7 +196,7 @@ public final class TestCluster extends TestBrokers implements BeforeEachCallback
     private CompletableFuture<ProduceResult> send(Replica replica, ByteBuf batch) {
         CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
         long deadline = loop.nanoTime() + PRODUCE_TIMEOUT_NANOS;
-        loop.execute(() -> replica.writes().produce(batch, deadline, answer::complete));
+        loop.execute(() -> replica.writes().produce(batch, Acks.MAJORITY, deadline, answer::complete));
         loop.run();
         return answer;
     }
@@ -229,7 +230,7 @@ public final class TestCluster extends TestBrokers implements BeforeEachCallback
     public CompletableFuture<ProduceResult> sendDeleteRecords(int broker, long offset) {
         CompletableFuture<ProduceResult> answer = new CompletableFuture<>();
         long deadline = loop.nanoTime() + PRODUCE_TIMEOUT_NANOS;
-        loop.execute(() -> replica(broker).deleteRecords(offset, deadline, answer::complete));
+        loop.execute(() -> replica(broker).retention().deleteBelow(offset, deadline, answer::complete));
         loop.run();
         return answer;
     }

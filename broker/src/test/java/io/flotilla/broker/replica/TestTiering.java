@@ -54,7 +54,7 @@ public final class TestTiering {
 
     private void commit(ManifestChange change) {
         CompletableFuture<Void> committed =
-                cluster.replica(cluster.awaitLeader()).changeManifest(change);
+                cluster.replica(cluster.awaitLeader()).writes().changeManifest(change);
         cluster.await(committed::isDone);
         committed.join();
     }

@@ -132,17 +132,23 @@ class TransactionChecksTest {
         CompletableFuture<ErrorCode> checked = new CompletableFuture<>();
         CompletableFuture<ProduceResult> marked = new CompletableFuture<>();
         CompletableFuture<ProduceResult> late = new CompletableFuture<>();
-        cluster.loop.execute(() -> leader.writes().produce(Batches.of("plain"), Replica.NO_DEADLINE, result -> {
-            leader.writes()
-                    .appendMarker(
-                            new TransactionMarker(PRODUCER, (short) 0, false, 0),
-                            1,
-                            Replica.NO_DEADLINE,
-                            marked::complete);
-            checked.complete(leader.transactions().checkBatch(PRODUCER, (short) 0, guard));
-            leader.writes()
-                    .produce(batch(PRODUCER, 0, 0, "late"), guard, Acks.ALL, Replica.NO_DEADLINE, late::complete);
-        }));
+        cluster.loop.execute(
+                () -> leader.writes().produce(Batches.of("plain"), Acks.MAJORITY, Replica.NO_DEADLINE, result -> {
+                    leader.writes()
+                            .appendMarker(
+                                    new TransactionMarker(PRODUCER, (short) 0, false, 0),
+                                    1,
+                                    Replica.NO_DEADLINE,
+                                    marked::complete);
+                    checked.complete(leader.transactions().checkBatch(PRODUCER, (short) 0, guard));
+                    leader.writes()
+                            .produce(
+                                    batch(PRODUCER, 0, 0, "late"),
+                                    guard,
+                                    Acks.ALL,
+                                    Replica.NO_DEADLINE,
+                                    late::complete);
+                }));
         cluster.await(() -> marked.isDone() && late.isDone());
         assertThat(marked.join().error()).isEqualTo(NONE);
         assertThat(checked.join()).isEqualTo(NOT_ENOUGH_REPLICAS);

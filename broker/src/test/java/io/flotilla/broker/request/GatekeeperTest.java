@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.dispatch.Dispatcher;
+import io.flotilla.broker.dispatch.DispatcherFixture;
 import io.flotilla.broker.dispatch.RequestLimits;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.MemoryPlan;
@@ -79,8 +80,8 @@ class GatekeeperTest {
 
     @Test
     void aClientCannotForwardUnderAnotherName() {
-        Dispatcher dispatcher =
-                new Dispatcher(table, RequestLimits.of(MemoryPlan.fixed(() -> 0)), null, loop, loop, new Metrics());
+        Dispatcher dispatcher = DispatcherFixture.newDispatcher(
+                table, RequestLimits.of(MemoryPlan.fixed(() -> 0)), null, loop, loop, new Metrics());
         TestConnection client = new TestConnection(loop, dispatcher.client("PLAINTEXT"));
         client.request(envelope(ADMIN.toString()), 0, 1);
         assertThat(client.isClosed()).isTrue();

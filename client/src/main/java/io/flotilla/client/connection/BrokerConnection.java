@@ -219,12 +219,7 @@ public final class BrokerConnection implements AutoCloseable {
     /** A request whose response has not been read. */
     public record Sent(ApiKey api, short version, int id) {}
 
-    /** Sends a request without waiting for its response. The caller must {@link #receive} all responses, in order. */
-    public Sent send(ApiMessage request, int timeoutMs) {
-        return write(request, versionOf(apiOf(request)), timeoutMs);
-    }
-
-    /** Like {@link #send}, but in no version above {@code maxVersion}. */
+    /** Sends a request, in no version above {@code maxVersion}, without waiting for its response. The caller must {@link #receive} all responses, in order. */
     public Sent sendUpTo(int maxVersion, ApiMessage request, int timeoutMs) {
         return write(request, (short) Math.min(versionOf(apiOf(request)), maxVersion), timeoutMs);
     }

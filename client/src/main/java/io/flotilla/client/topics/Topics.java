@@ -140,12 +140,7 @@ public final class Topics {
                 .get(0);
     }
 
-    /** All topics with their offsets and sizes, ordered by name. */
-    public List<TopicDetails> details() {
-        return TopicInspector.inspect(client, list(), partition -> true);
-    }
-
-    /** Like {@link #details()}, but without offsets, which are costly for many partitions. */
+    /** All topics with their sizes, ordered by name. Leaves out offsets, which are costly for many partitions. */
     public List<TopicDetails> sizes() {
         return sizes(list());
     }

@@ -72,18 +72,4 @@ public record DurableState(
         return new DurableState(
                 HardState.INITIAL, 0, 0, List.of(), 0, 0, List.of(new ConfigurationAt(0, configuration)), false, false);
     }
-
-    /** The state of a replica that finds nothing, but had been a member before: it learns from its leader who the others are. */
-    public static DurableState lost() {
-        return new DurableState(
-                HardState.INITIAL,
-                0,
-                0,
-                List.of(),
-                0,
-                0,
-                List.of(new ConfigurationAt(0, Configuration.NONE)),
-                true,
-                false);
-    }
 }

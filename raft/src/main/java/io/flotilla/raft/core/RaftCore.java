@@ -20,9 +20,7 @@ import java.util.random.RandomGenerator;
  * {@link #nodeUp} and {@link #nodeDown}. "Up" must mean that a round trip worked lately, and a restarted node (or a
  * replica stopped on a living node) must be told as down, then up. Everybody is down until told.
  */
-public final class RaftCore {
-    /** The id that stands for no node. */
-    public static final int NO_NODE = -1;
+public final class RaftCore implements QuorumView {
 
     private final Replica replica;
     private final RaftLog log;
@@ -63,7 +61,7 @@ public final class RaftCore {
 
     // ---- time and liveness
 
-    /** True if others have committed entries that this replica does not have on its own disk yet. */
+    @Override
     public boolean isBehindCommit() {
         return replica.log.durableIndex() < replica.log.commitIndex();
     }
@@ -247,21 +245,18 @@ public final class RaftCore {
         return leading.forgetful();
     }
 
-    /** True if this replica lost what it had promised and has not been readmitted. */
+    @Override
     public boolean isForgetful() {
         return replica.isForgetful();
     }
 
-    /**
-     * True if this replica has a vote and remembers what it promised, and no change of the members is under way: then another one may begin
-     * anew and leave it to this one, and the rest, to decide.
-     */
+    @Override
     public boolean isFullMember() {
         Configuration members = configuration();
         return !isForgetful() && !members.isJoint() && members.isVoter(replica.id());
     }
 
-    /** True if this replica may lack entries that it had acknowledged (see {@link DurableState#incomplete}). */
+    @Override
     public boolean isIncomplete() {
         return replica.isIncomplete();
     }
@@ -301,7 +296,7 @@ public final class RaftCore {
         return replication.copiedIndex();
     }
 
-    /** True if this replica follows a leader and holds every entry that it knows that leader to have committed. */
+    @Override
     public boolean hasReachedLeaderCommit() {
         return replica.hasLiveLeader() && following.hasReachedLeaderCommit();
     }
@@ -500,7 +495,7 @@ public final class RaftCore {
         return log.lastIndex();
     }
 
-    /** The term of the entry at {@code index}, or -1 if the log does not reach there. */
+    @Override
     public int termAt(long index) {
         return log.termAt(index);
     }
@@ -510,7 +505,7 @@ public final class RaftCore {
         return log.configurationAt(index);
     }
 
-    /** The members in force. */
+    @Override
     public Configuration configuration() {
         return replica.configuration();
     }
@@ -523,7 +518,7 @@ public final class RaftCore {
         return replica.hasCommittedInTerm();
     }
 
-    /** A picture of this moment, for people and metrics. */
+    @Override
     public RaftStatus status() {
         return new RaftStatus(
                 replica.id(),

@@ -15,7 +15,7 @@ import java.util.function.IntPredicate;
  * One group at work: what its owner and its host can ask of it. {@link GroupDriver} carries out the results. Used on its
  * shard's loop only. An exception from the core or from storage is a broken invariant: it stops this group and no other.
  */
-public final class RaftGroup {
+public final class RaftGroup implements LeaderControl {
     /**
      * How a group is treated among others.
      *
@@ -77,7 +77,7 @@ public final class RaftGroup {
         return core;
     }
 
-    /** Why this replica last lost its leader, or has had none. On a leader, that is the cause of its election. */
+    @Override
     public ElectionCause electionCause() {
         return witness.cause();
     }
@@ -130,16 +130,6 @@ public final class RaftGroup {
     /** Gives up this replica's vote until a leader readmits it; see {@link RaftCore#forget}. */
     public void forget() {
         input(core::forget);
-    }
-
-    /** How many voters this replica's newest configuration has. */
-    public int voterCount() {
-        return core.configuration().allVoters().size();
-    }
-
-    /** Whether a node alone votes in this replica's newest configuration. */
-    public boolean isSoleVoter(int node) {
-        return voterCount() == 1 && core.configuration().isVoter(node);
     }
 
     /** Says who is to lead once this leader has lost its vote; see {@link RaftCore#nameSuccessor}. */
@@ -238,12 +228,7 @@ public final class RaftGroup {
         return transferLeadership(target, "");
     }
 
-    /**
-     * Hands leadership to this node.
-     *
-     * @param reason for the {@link ElectionCause}: a clause about this broker, such as {@code it is stopping}
-     * @return what became of it at once; success shows as a change of role
-     */
+    @Override
     public TransferResult transferLeadership(int target, String reason) {
         if (isClosed()) {
             return TransferResult.NOT_LEADER;
@@ -256,13 +241,7 @@ public final class RaftGroup {
         return result;
     }
 
-    /**
-     * Hands leadership to the most caught-up voter that can be reached. What was proposed before may still be committed.
-     *
-     * @param allowed the nodes that may take over
-     * @param reason as for {@link #transferLeadership(int, String)}
-     * @return false when this replica does not lead, or nobody can take over
-     */
+    @Override
     public boolean handOver(IntPredicate allowed, String reason) {
         return transferLeadership(core.mostCaughtUpVoter(allowed), reason) == TransferResult.STARTED;
     }

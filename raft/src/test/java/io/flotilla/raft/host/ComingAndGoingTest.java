@@ -191,7 +191,7 @@ class ComingAndGoingTest extends ThreeBrokers {
         open();
         cluster.node(1).host.nodeDown(2);
         cluster.node(1).host.close(HostCluster.groupId(0));
-        cluster.node(1).open(0, DurableState.lost());
+        cluster.node(1).open(0, HostCluster.lostState());
         expectAnotherLeaderOnceNode1SeesNode2();
     }
 
@@ -339,7 +339,7 @@ class ComingAndGoingTest extends ThreeBrokers {
         cluster.cutOff(1);
         for (int group = 0; group < stuck; group++) {
             cluster.node(2).open(group);
-            cluster.node(3).open(group, DurableState.lost());
+            cluster.node(3).open(group, HostCluster.lostState());
         }
         cluster.tick(60);
         assertThat(standing(2, stuck)).isPositive();

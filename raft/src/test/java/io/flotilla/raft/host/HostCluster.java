@@ -1,6 +1,8 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.raft.core.ConfigurationAt;
 import io.flotilla.raft.core.DurableState;
+import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.core.MembersNews;
 import io.flotilla.raft.core.ProposeResult;
 import io.flotilla.raft.core.RaftCore;
@@ -335,5 +337,19 @@ final class HostCluster {
             failure = cause;
             failures++;
         }
+    }
+
+    /** The state of a replica that finds nothing, but had been a member before: it learns from its leader who the others are. */
+    static DurableState lostState() {
+        return new DurableState(
+                HardState.INITIAL,
+                0,
+                0,
+                List.of(),
+                0,
+                0,
+                List.of(new ConfigurationAt(0, Configuration.NONE)),
+                true,
+                false);
     }
 }

@@ -79,7 +79,7 @@ class MembershipTest {
     void aReplicaOpenedAgainWithoutItsDiskIsTakenOutAndInAgain() {
         cluster.node(3).host.close(HostCluster.groupId(0));
         cluster.run();
-        cluster.node(3).open(0, DurableState.lost());
+        cluster.node(3).open(0, HostCluster.lostState());
         move(1, 2, 3);
         cluster.tick(HostCluster.ELECTION_TICKS);
         assertThat(member(3).storage.records()).containsExactly("a");
@@ -180,7 +180,7 @@ class MembershipTest {
         }
         cluster.node(1).host.limitCopying(new CopyRate(1_000_000, bytes -> bytes / 1_000));
         for (int group = 1; group <= groups; group++) {
-            cluster.node(4).open(group, DurableState.lost());
+            cluster.node(4).open(group, HostCluster.lostState());
             HostCluster.Member leader = cluster.node(1).members.get(group);
             leader.target = NodeSet.of(1, 2, 4);
             leader.step();

@@ -23,6 +23,14 @@ final class SimLoop implements EventLoop {
         return world.currentLoop() == this;
     }
 
+    /** Fails the simulation itself, because a future could swallow an exception. Oracles run outside the process. */
+    @Override
+    public void checkAccess() {
+        if (!inEventLoop() && world.current() == process) {
+            world.fail(process.name() + " used a replica off its loop", new IllegalStateException("called here"));
+        }
+    }
+
     @Override
     public void execute(Runnable task) {
         if (process.isAlive()) {

@@ -96,7 +96,8 @@ public final class SimProcess implements Scheduler, Clock, RandomSource {
     void sent(ByteBuf request) {
         if (request.isReadable(Short.BYTES) && request.getShort(0) == PeerFrameRequest.API_KEY) {
             short version = Frames.readRequestHeader(request).requestApiVersion();
-            frameObserver.accept(PeerFrameRequest.read(request, version).payload());
+            world.outsideProcesses(() ->
+                    frameObserver.accept(PeerFrameRequest.read(request, version).payload()));
         }
     }
 

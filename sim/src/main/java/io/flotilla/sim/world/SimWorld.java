@@ -100,6 +100,14 @@ public final class SimWorld implements AutoCloseable {
         currentLoop = loop;
     }
 
+    /** Runs an oracle in the middle of a task, so that it may inspect the replicas of every loop. */
+    void outsideProcesses(Runnable oracle) {
+        SimProcess interrupted = current;
+        current = null;
+        oracle.run();
+        current = interrupted;
+    }
+
     /** Whose code runs, or null. */
     SimProcess current() {
         return current;

@@ -6,7 +6,7 @@ import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
@@ -38,11 +38,11 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
     private static final short FIRST_VERSION_WITH_DIRECTORIES = 2;
 
     private final MetadataCache metadata;
-    private final Supplier<Replica> replica;
+    private final Supplier<ReplicaView> replica;
     private final Clock clock;
 
     /** @param replica this broker's replica of the metadata log */
-    public DescribeQuorumHandler(MetadataCache metadata, Supplier<Replica> replica, Clock clock) {
+    public DescribeQuorumHandler(MetadataCache metadata, Supplier<ReplicaView> replica, Clock clock) {
         this.metadata = metadata;
         this.replica = replica;
         this.clock = clock;
@@ -60,7 +60,7 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
 
     @Override
     public CompletableFuture<DescribeQuorumResponse> handle(RequestContext context, DescribeQuorumRequest request) {
-        Replica log = replica.get();
+        ReplicaView log = replica.get();
         if (log == null || !log.isLeading()) {
             return CompletableFuture.failedFuture(
                     new ApiException(ErrorCode.NOT_CONTROLLER, "this broker does not lead the cluster metadata"));
@@ -82,7 +82,7 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
                 .build();
     }
 
-    private DescribeQuorumResponse describe(RequestContext context, DescribeQuorumRequest request, Replica log) {
+    private DescribeQuorumResponse describe(RequestContext context, DescribeQuorumRequest request, ReplicaView log) {
         MetadataImage image = metadata.image();
         boolean known = asksForMetadataOnly(request);
         boolean withDirectories = known && context.apiVersion() >= FIRST_VERSION_WITH_DIRECTORIES;
@@ -126,8 +126,8 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
                 .build();
     }
 
-    private DescribeQuorumResponse.Partition group(Replica log, IntFunction<UUID> directories) {
-        RaftStatus status = log.group().core().status();
+    private DescribeQuorumResponse.Partition group(ReplicaView log, IntFunction<UUID> directories) {
+        RaftStatus status = log.quorum().status();
         long now = clock.millis();
         Map<Integer, DescribeQuorumResponse.Replica> voters = new TreeMap<>();
         Map<Integer, DescribeQuorumResponse.Replica> observers = new TreeMap<>();
@@ -135,7 +135,7 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
             voters.put(status.nodeId(), replica(status.nodeId(), log.logEndOffset(), now, now, directories));
         }
         for (PeerStatus peer : status.peers()) {
-            long end = log.log().offsetAfter(Math.min(peer.matchIndex(), status.lastIndex()));
+            long end = log.offsets().offsetAfter(Math.min(peer.matchIndex(), status.lastIndex()));
             long caughtUp = peer.up() && peer.matchIndex() >= status.commitIndex() ? now : NEVER;
             (peer.voter() ? voters : observers)
                     .put(peer.node(), replica(peer.node(), end, peer.up() ? now : NEVER, caughtUp, directories));

@@ -2,7 +2,7 @@ package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 public final class VoterChanges {
     private static final long LOOK_MS = 20;
 
-    private final Supplier<Replica> metadata;
+    private final Supplier<ReplicaView> metadata;
     private final Clock clock;
 
     /** @param metadata this broker's replica of the metadata log */
-    public VoterChanges(Supplier<Replica> metadata, Clock clock) {
+    public VoterChanges(Supplier<ReplicaView> metadata, Clock clock) {
         this.metadata = metadata;
         this.clock = clock;
     }
@@ -45,7 +45,7 @@ public final class VoterChanges {
 
     private void look(
             EventLoop loop, int broker, boolean isVoter, long deadlineNanos, CompletableFuture<Boolean> done) {
-        Replica replica = metadata.get();
+        ReplicaView replica = metadata.get();
         boolean settled = replica == null
                 || !replica.isLeading()
                 || replica.membership().wanted().contains(broker) == isVoter

@@ -6,8 +6,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -77,8 +76,8 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
         if (refusal != ErrorCode.NONE) {
             return CompletableFuture.completedFuture(answer(asked, NO_LOW_WATERMARK, refusal));
         }
-        Replica replica = found.replica();
-        return PartitionCalls.ask(replica, () -> delete(replica, asked, deadlineNanos));
+        ReplicaView replica = found.replica();
+        return replica.ask(() -> delete(replica, asked, deadlineNanos));
     }
 
     /** Of a partition's offsets, the last counts. */
@@ -99,10 +98,10 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
     }
 
     private static CompletableFuture<DeleteRecordsResponse.Partition> delete(
-            Replica replica, DeleteRecordsRequest.Partition asked, long deadlineNanos) {
+            ReplicaView replica, DeleteRecordsRequest.Partition asked, long deadlineNanos) {
         CompletableFuture<ProduceResult> deleted = new CompletableFuture<>();
         long offset = asked.offset() == HIGH_WATERMARK ? replica.highWatermark() : asked.offset();
-        replica.deleteRecords(offset, deadlineNanos, deleted::complete);
+        replica.retention().deleteBelow(offset, deadlineNanos, deleted::complete);
         return deleted.thenApply(result -> answer(asked, result.logStartOffset(), result.error()));
     }
 

@@ -4,15 +4,14 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.replica.ReplicaWrites.ActiveProducer;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.log.producer.ProducerState;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeProducersRequest;
@@ -61,29 +60,28 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
             return CompletableFuture.completedFuture(
                     refused(partition, found.error(), found.error().message()));
         }
-        Replica replica = found.replica();
-        return PartitionCalls.ask(replica, () -> CompletableFuture.completedFuture(describe(replica, partition)));
+        ReplicaView replica = found.replica();
+        return replica.ask(() -> CompletableFuture.completedFuture(describe(replica, partition)));
     }
 
-    private static DescribeProducersResponse.Partition describe(Replica replica, int partition) {
-        ProducerState producers = replica.log().producers();
+    private static DescribeProducersResponse.Partition describe(ReplicaView replica, int partition) {
+
         return DescribeProducersResponse.Partition.builder()
                 .partitionIndex(partition)
-                .activeProducers(producers.describe().stream()
-                        .map(producer -> producer(producers, producer))
+                .activeProducers(replica.writes().producers().stream()
+                        .map(DescribeProducersHandler::producer)
                         .toList())
                 .build();
     }
 
-    private static DescribeProducersResponse.Producer producer(
-            ProducerState producers, ProducerState.Description producer) {
+    private static DescribeProducersResponse.Producer producer(ActiveProducer producer) {
         return DescribeProducersResponse.Producer.builder()
-                .producerId(producer.producerId())
-                .producerEpoch(producer.epoch())
-                .lastSequence(producer.lastSequence())
-                .lastTimestamp(producer.lastTimestamp())
-                .coordinatorEpoch(producers.coordinatorEpoch(producer.producerId()))
-                .currentTxnStartOffset(producers.transactions().firstOffsetOf(producer.producerId()))
+                .producerId(producer.last().producerId())
+                .producerEpoch(producer.last().epoch())
+                .lastSequence(producer.last().lastSequence())
+                .lastTimestamp(producer.last().lastTimestamp())
+                .coordinatorEpoch(producer.coordinatorEpoch())
+                .currentTxnStartOffset(producer.transactionStart())
                 .build();
     }
 

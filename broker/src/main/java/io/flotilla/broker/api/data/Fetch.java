@@ -176,8 +176,8 @@ final class Fetch {
                 CompletableFuture<ReadResult> read = part.read(nearer, room, bytes == 0);
                 if (!read.isDone()) {
                     int number = i;
-                    read.whenComplete((result, failure) -> FetchPart.on(
-                            loop, () -> Steps.take(done, () -> readOn(number, part.take(result, failure)))));
+                    read.whenComplete((result, failure) ->
+                            loop.dispatch(() -> Steps.take(done, () -> readOn(number, part.take(result, failure)))));
                     return;
                 }
                 read.whenComplete((result, failure) -> bytes += part.take(result, failure));
@@ -236,7 +236,7 @@ final class Fetch {
             EventLoop home = parts.get(i).home();
             if (home != null && isFirstOf(home, i)) {
                 int first = i;
-                FetchPart.on(home, () -> forEachOf(home, first, action));
+                home.dispatch(() -> forEachOf(home, first, action));
             }
         }
     }

@@ -2,7 +2,7 @@ package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.Waiters;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.log.fs.FileBytes;
@@ -75,7 +75,7 @@ final class FetchPart {
     /** Looks whether this replica can serve what is wanted. */
     void check() {
         behind = false;
-        Replica replica = found.replica();
+        ReplicaView replica = found.replica();
         error = found.error();
         if (error == ErrorCode.NONE && !replica.isServing()) {
             error = replica.unavailable();
@@ -87,7 +87,7 @@ final class FetchPart {
         }
     }
 
-    private void check(Replica replica) {
+    private void check(ReplicaView replica) {
         // Only a leader that has committed in its term knows where the log ends; another replica may simply be behind.
         boolean knowsTheEnd = replica.isLeading();
         long stable = replica.lastStableOffset();
@@ -122,7 +122,7 @@ final class FetchPart {
 
     /** Whether the replica works, but follows no live leader. */
     boolean isLeaderless() {
-        Replica replica = found.replica();
+        ReplicaView replica = found.replica();
         return error == ErrorCode.NONE && replica != null && replica.leaderId() < 0 && !replica.isLeading();
     }
 
@@ -163,7 +163,7 @@ final class FetchPart {
 
     /** Whether a new leader has yet to commit. Its high watermark may be old, and a consumer would take that for the end. */
     boolean awaitsFirstCommit() {
-        Replica replica = found.replica();
+        ReplicaView replica = found.replica();
         return found.error() == ErrorCode.NONE && !replica.isLeading() && replica.isElected();
     }
 
@@ -181,10 +181,10 @@ final class FetchPart {
      * @return completes on the connection's loop
      */
     CompletableFuture<Void> confirm(EventLoop loop) {
-        Replica replica = found.replica();
+        ReplicaView replica = found.replica();
         // A leader that cannot commit, as on full disks, still serves what it has.
         boolean isRequired = mustBeCurrent() || isDoubtful();
-        return CompletableFuture.supplyAsync(replica::confirm, task -> on(replica.loop(), task))
+        return CompletableFuture.supplyAsync(replica::confirm, replica.loop()::dispatch)
                 .thenCompose(Function.identity())
                 .handleAsync(
                         (current, failure) -> {
@@ -193,7 +193,7 @@ final class FetchPart {
                             }
                             return null;
                         },
-                        task -> on(loop, task));
+                        task -> loop.dispatch(task));
     }
 
     // ---- reading
@@ -206,7 +206,7 @@ final class FetchPart {
      * @param atLeastOne read one batch even if it is larger than that
      */
     CompletableFuture<ReadResult> read(NodeSet nearer, int room, boolean atLeastOne) {
-        Replica replica = found.replica();
+        ReplicaView replica = found.replica();
         if (replica.loop().inEventLoop()) {
             return readHere(replica, nearer, room, atLeastOne);
         }
@@ -223,10 +223,10 @@ final class FetchPart {
         return read;
     }
 
-    private CompletableFuture<ReadResult> readHere(Replica replica, NodeSet nearer, int room, boolean atLeastOne) {
+    private CompletableFuture<ReadResult> readHere(ReplicaView replica, NodeSet nearer, int room, boolean atLeastOne) {
         int epoch = wanted.request.lastFetchedEpoch();
         if (epoch >= 0) {
-            EpochEnd end = replica.log().endOffsetForEpoch(epoch);
+            EpochEnd end = replica.offsets().endOffsetForEpoch(epoch);
             if (end.epoch() < 0) {
                 error = ErrorCode.OFFSET_OUT_OF_RANGE;
                 return nothing();
@@ -351,7 +351,7 @@ final class FetchPart {
             awaitedDownload = pending;
             pending.whenComplete((done, failure) -> loop.execute(wake));
         }
-        Replica replica = found.replica();
+        ReplicaView replica = found.replica();
         // A partition that had some, though too few, records is waited on past what was seen of it.
         long next = Math.max(offset(), readableEnd);
         if (replica.term() != term) {
@@ -413,13 +413,5 @@ final class FetchPart {
             }
         }
         return answer.build();
-    }
-
-    static void on(EventLoop loop, Runnable task) {
-        if (loop.inEventLoop()) {
-            task.run();
-        } else {
-            loop.execute(task);
-        }
     }
 }

@@ -3,14 +3,13 @@ package io.flotilla.broker.api.data;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.log.PartitionLog;
+import io.flotilla.log.StoredRecords;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.remote.Manifest;
@@ -89,8 +88,8 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
         if (found.error() != ErrorCode.NONE) {
             return failed(asked, found.error());
         }
-        Replica replica = found.replica();
-        return PartitionCalls.ask(replica, () -> answer(context, replica, asked, readCommitted));
+        ReplicaView replica = found.replica();
+        return replica.ask(() -> answer(context, replica, asked, readCommitted));
     }
 
     /**
@@ -98,7 +97,7 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
      * new leader's first commit, because Metadata names it already and some clients do not retry.
      */
     private static CompletableFuture<ListOffsetsResponse.Partition> answer(
-            RequestContext context, Replica replica, ListOffsetsRequest.Partition asked, boolean readCommitted) {
+            RequestContext context, ReplicaView replica, ListOffsetsRequest.Partition asked, boolean readCommitted) {
         ErrorCode error = check(context, replica, asked);
         if (error != ErrorCode.NONE && error != notCommitted(context)) {
             return failed(asked, error);
@@ -109,7 +108,7 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
         });
     }
 
-    private static ErrorCode check(RequestContext context, Replica replica, ListOffsetsRequest.Partition asked) {
+    private static ErrorCode check(RequestContext context, ReplicaView replica, ListOffsetsRequest.Partition asked) {
         ErrorCode error = Partitions.checkEpoch(replica, asked.currentLeaderEpoch());
         if (error == ErrorCode.NONE) {
             error = replica.checkLeading();
@@ -124,14 +123,14 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
     }
 
     private static CompletableFuture<ListOffsetsResponse.Partition> answerConfirmed(
-            RequestContext context, Replica replica, ListOffsetsRequest.Partition asked, boolean readCommitted) {
+            RequestContext context, ReplicaView replica, ListOffsetsRequest.Partition asked, boolean readCommitted) {
         long end = readCommitted ? replica.lastStableOffset() : replica.highWatermark();
         return find(replica, asked.timestamp(), end)
                 .handle((position, failure) ->
                         failure == null ? found(context, asked, position) : refused(asked, reported(replica, failure)));
     }
 
-    private static ErrorCode reported(Replica replica, Throwable failure) {
+    private static ErrorCode reported(ReplicaView replica, Throwable failure) {
         Throwable cause = Futures.cause(failure);
         if (cause instanceof DamagedLogException damaged) {
             replica.damaged(damaged.damage());
@@ -139,7 +138,7 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
         return ErrorCode.KAFKA_STORAGE_ERROR;
     }
 
-    private static CompletableFuture<RecordPosition> find(Replica replica, long timestamp, long end) {
+    private static CompletableFuture<RecordPosition> find(ReplicaView replica, long timestamp, long end) {
         if (timestamp >= 0) {
             return replica.reads().findByTimestamp(timestamp, end);
         } else if (timestamp == MAX_TIMESTAMP) {
@@ -153,8 +152,8 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
     }
 
     /** Where the log, its local part or its tiered part starts or ends; -1 if it has no such part. */
-    private static long boundary(Replica replica, long timestamp) {
-        PartitionLog log = replica.log();
+    private static long boundary(ReplicaView replica, long timestamp) {
+        StoredRecords log = replica.stored();
         Manifest manifest = log.manifest();
         if (timestamp == EARLIEST) {
             return log.logStartOffset();
@@ -168,12 +167,8 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
         return Math.max(manifest.endOffset(), log.logStartOffset());
     }
 
-    private static int epochAt(Replica replica, long offset) {
-        PartitionLog log = replica.log();
-        if (offset < log.localStartOffset()) {
-            return log.manifest().epochAt(offset);
-        }
-        return offset < replica.highWatermark() ? log.termAt(log.indexOf(offset)) : replica.term();
+    private static int epochAt(ReplicaView replica, long offset) {
+        return offset < replica.highWatermark() ? replica.offsets().epochAt(offset) : replica.term();
     }
 
     private static boolean isKnown(long timestamp, short version) {

@@ -2,8 +2,8 @@ package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.replica.Replica;
-import io.flotilla.log.PartitionLog;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.log.LogOffsets;
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.ReplicationState;
 import io.flotilla.raft.quorum.NodeSet;
@@ -51,10 +51,10 @@ public final class NearestReplica {
      *
      * @param nearer brokers in the consumer's rack
      */
-    static int choose(Replica leader, NodeSet nearer, long offset) {
-        PartitionLog log = leader.log();
+    static int choose(ReplicaView leader, NodeSet nearer, long offset) {
+        LogOffsets log = leader.offsets();
         PeerStatus best = null;
-        for (PeerStatus peer : leader.group().core().status().peers()) {
+        for (PeerStatus peer : leader.quorum().status().peers()) {
             boolean suits = nearer.contains(peer.node())
                     && peer.up()
                     && peer.state() == ReplicationState.REPLICATE

@@ -3,8 +3,7 @@ package io.flotilla.broker.api.data;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -54,8 +53,8 @@ public final class OffsetForLeaderEpochHandler
         if (found.error() != ErrorCode.NONE) {
             return CompletableFuture.completedFuture(refused(asked, found.error()));
         }
-        Replica replica = found.replica();
-        return PartitionCalls.ask(replica, () -> answer(replica, asked));
+        ReplicaView replica = found.replica();
+        return replica.ask(() -> answer(replica, asked));
     }
 
     /**
@@ -64,7 +63,7 @@ public final class OffsetForLeaderEpochHandler
      * committed in its term: a successor may have, and have committed, more of an older epoch.
      */
     private static CompletableFuture<OffsetForLeaderEpochResponse.Partition> answer(
-            Replica replica, OffsetForLeaderEpochRequest.Partition asked) {
+            ReplicaView replica, OffsetForLeaderEpochRequest.Partition asked) {
         boolean settled = replica.checkLeading() == ErrorCode.NONE && asked.leaderEpoch() <= replica.term();
         if (check(replica, asked) != ErrorCode.NONE || settled) {
             return CompletableFuture.completedFuture(answerNow(replica, asked));
@@ -74,19 +73,19 @@ public final class OffsetForLeaderEpochHandler
                         confirmed ? answerNow(replica, asked) : refused(asked, ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
 
-    private static ErrorCode check(Replica replica, OffsetForLeaderEpochRequest.Partition asked) {
+    private static ErrorCode check(ReplicaView replica, OffsetForLeaderEpochRequest.Partition asked) {
         ErrorCode error = Partitions.checkEpoch(replica, asked.currentLeaderEpoch());
         ErrorCode leading = replica.checkLeading();
         return error == ErrorCode.NONE && leading != ErrorCode.OFFSET_NOT_AVAILABLE ? leading : error;
     }
 
     private static OffsetForLeaderEpochResponse.Partition answerNow(
-            Replica replica, OffsetForLeaderEpochRequest.Partition asked) {
+            ReplicaView replica, OffsetForLeaderEpochRequest.Partition asked) {
         ErrorCode error = check(replica, asked);
         if (error != ErrorCode.NONE) {
             return refused(asked, error);
         }
-        EpochEnd end = replica.log().endOffsetForEpoch(asked.leaderEpoch());
+        EpochEnd end = replica.offsets().endOffsetForEpoch(asked.leaderEpoch());
         return OffsetForLeaderEpochResponse.Partition.builder()
                 .partition(asked.partition())
                 .leaderEpoch(end.epoch())

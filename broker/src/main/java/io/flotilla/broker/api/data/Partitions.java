@@ -8,7 +8,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
@@ -35,7 +35,7 @@ public final class Partitions {
      * @param replica the replica here; null when there is an error
      * @param error NONE when there is a replica here that works
      */
-    public record Found(PartitionId id, Replica replica, ErrorCode error) {
+    public record Found(PartitionId id, ReplicaView replica, ErrorCode error) {
         /** A partition of a topic that the client may not use, whether or not it exists. */
         static final Found DENIED = new Found(null, null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     }
@@ -75,7 +75,7 @@ public final class Partitions {
             return new Found(null, null, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         }
         PartitionId id = new PartitionId(topic.id(), partition);
-        Replica replica = replicas.get(id);
+        ReplicaView replica = replicas.get(id);
         if (replica == null) {
             return new Found(id, null, ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
@@ -83,7 +83,7 @@ public final class Partitions {
     }
 
     /** Whether the client's idea of the leader epoch (-1: none) fits this replica's term. */
-    public static ErrorCode checkEpoch(Replica replica, int clientEpoch) {
+    public static ErrorCode checkEpoch(ReplicaView replica, int clientEpoch) {
         if (clientEpoch < 0 || clientEpoch == replica.term()) {
             return ErrorCode.NONE;
         }

@@ -8,7 +8,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Recompressor;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.broker.request.Access;
@@ -137,7 +137,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             answers.set(slot, found.id(), ProduceResult.failed(found.error(), null));
             return;
         }
-        Replica replica = found.replica();
+        ReplicaView replica = found.replica();
         boolean validated = replica.wasEverValidated();
         RecordChecker.Check schemas = validated ? checks.begin(topic.name(), replica) : null;
         ProduceResult refused =
@@ -180,7 +180,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
 
     private void append(
             TopicInfo topic, Partitions.Found found, ByteBuf batch, long deadlineNanos, int slot, Answers answers) {
-        Replica replica = found.replica();
+        ReplicaView replica = found.replica();
         Acks acks = answers.request.acks() == -1 ? Acks.ALL : Acks.MAJORITY;
         String transactionalId = answers.request.transactionalId();
         if (transactionalId != null
@@ -212,7 +212,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         for (ProduceRequest.Topic topic : request.topicData()) {
             TopicInfo info = Partitions.topic(image, topic.name(), topic.topicId());
             for (ProduceRequest.Partition partition : topic.partitionData()) {
-                Replica replica =
+                ReplicaView replica =
                         partitions.find(info, false, partition.index()).replica();
                 most = Math.max(most, replica == null ? 0 : replica.heldBytes() + checks.heldBytes(replica));
             }
@@ -225,7 +225,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             RequestContext context,
             String transactionalId,
             ByteBuf records,
-            Replica replica,
+            ReplicaView replica,
             RecordChecker.Check schemas) {
         if (records == null) {
             return ProduceResult.failed(ErrorCode.INVALID_RECORD, "no records");
@@ -390,7 +390,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                         case INVALID_PRODUCER_EPOCH -> request.transactionalId() == null;
                         default -> false;
                     };
-            Replica replica = byLog && id != null
+            ReplicaView replica = byLog && id != null
                     ? partitions
                             .find(partitions.image().topic(id.topicId()), true, id.partition())
                             .replica()

@@ -12,14 +12,12 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.ClusterIds;
 import io.flotilla.broker.remote.StoreHealth;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.Remains;
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.RaftStatus;
@@ -129,7 +127,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
         List<Asked> notable = new ArrayList<>();
         Map<EventLoop, List<Hosted>> byLoop = new LinkedHashMap<>();
         for (Asked one : asked) {
-            Replica replica = one.id() == null ? null : replicas.get(one.id());
+            ReplicaView replica = one.id() == null ? null : replicas.get(one.id());
             if (replica == null
                     || one.topic().equals(METADATA_TOPIC)
                     || one.assignment().isReassigning()) {
@@ -148,7 +146,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 });
     }
 
-    private record Hosted(Asked asked, Replica replica) {}
+    private record Hosted(Asked asked, ReplicaView replica) {}
 
     private static List<Asked> notableOnLoop(List<Hosted> hosted) {
         return hosted.stream()
@@ -157,7 +155,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .toList();
     }
 
-    private static boolean isNotable(Replica replica) {
+    private static boolean isNotable(ReplicaView replica) {
         return replica.isFailed()
                 || problem(replica) != null
                 || replica.loss() != null
@@ -232,9 +230,9 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
         if (assignment != null) {
             answer.assigned(assignment.replicas()).adding(assignment.adding()).removing(assignment.removing());
         }
-        Replica replica = replicas.get(asked.id());
+        ReplicaView replica = replicas.get(asked.id());
         if (replica != null) {
-            return PartitionCalls.ask(replica, () -> CompletableFuture.completedFuture(describe(answer, replica)));
+            return replica.ask(() -> CompletableFuture.completedFuture(describe(answer, replica)));
         }
         String damage = replicas.damaged().get(asked.id());
         Remains remains = replicas.remains(asked.id());
@@ -250,9 +248,8 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     }
 
     private DescribeReplicasResponse.Replica describe(
-            DescribeReplicasResponse.Replica.Builder answer, Replica replica) {
-        RaftStatus status = replica.group().core().status();
-        PartitionLog log = replica.log();
+            DescribeReplicasResponse.Replica.Builder answer, ReplicaView replica) {
+        RaftStatus status = replica.quorum().status();
         boolean follows = status.leaderId() >= 0 && status.leaderId() != nodeId;
         addOldestTransaction(answer, replica);
         return answer.state(replica.isFailed() ? ReplicaCodes.STOPPED : ReplicaCodes.OPEN)
@@ -267,10 +264,11 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .term(status.term())
                 .votedFor(status.votedFor())
                 .leaderId(status.leaderId())
-                .electionCause(follows ? null : replica.group().electionCause().toString())
+                .electionCause(
+                        follows ? null : replica.leadership().electionCause().toString())
                 .leading(replica.isLeading())
-                .forgetful(replica.group().core().isForgetful())
-                .incomplete(replica.group().core().isIncomplete())
+                .forgetful(replica.quorum().isForgetful())
+                .incomplete(replica.quorum().isIncomplete())
                 .firstIndex(status.firstIndex())
                 .commitIndex(status.commitIndex())
                 .syncedIndex(status.durableIndex())
@@ -279,7 +277,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .logStartOffset(replica.logStartOffset())
                 .highWatermark(replica.highWatermark())
                 .lastStableOffset(replica.lastStableOffset())
-                .logEndOffset(log.logEndOffset())
+                .logEndOffset(replica.offsets().logEndOffset())
                 .voters(ids(status.configuration().voters()))
                 .learners(ids(status.configuration().learners()))
                 .outgoing(ids(status.configuration().outgoing()))
@@ -291,7 +289,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     }
 
     /** Leaves the fields empty if the transaction that holds the last stable offset has a marker that awaits its commit. */
-    private void addOldestTransaction(DescribeReplicasResponse.Replica.Builder answer, Replica replica) {
+    private void addOldestTransaction(DescribeReplicasResponse.Replica.Builder answer, ReplicaView replica) {
         replica.transactions().open().stream()
                 .findFirst()
                 .filter(oldest -> oldest.firstOffset() <= replica.lastStableOffset())
@@ -301,7 +299,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         .txnAgeMs(Math.max(0, clock.millis() - oldest.startedMs())));
     }
 
-    private static String problem(Replica replica) {
+    private static String problem(ReplicaView replica) {
         boolean full = !replica.isFailed() && replica.directory().isShortOfSpace();
         return full ? ReplicaCodes.shortOfSpace(replica.directory().path().toString()) : replica.failure();
     }

@@ -4,13 +4,13 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.leaders.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.Peers;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.QuorumView;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.TransferLeaderRequest;
@@ -124,7 +124,7 @@ public final class TransferLeaderHandler
     }
 
     private CompletableFuture<Boolean> isFitHere(PartitionId partition) {
-        Replica replica = replicas.get(partition);
+        ReplicaView replica = replicas.get(partition);
         boolean isOpening = replicas.opening().waiting() > MAX_OPENING && !partition.equals(PartitionId.METADATA);
         return replica == null || isOpening || stopping.getAsBoolean()
                 ? CompletableFuture.completedFuture(false)
@@ -149,7 +149,7 @@ public final class TransferLeaderHandler
     }
 
     private CompletableFuture<ErrorCode> transferHere(PartitionId partition, int to, String reason) {
-        Replica replica = replicas.get(partition);
+        ReplicaView replica = replicas.get(partition);
         if (replica == null) {
             return CompletableFuture.completedFuture(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
@@ -166,8 +166,8 @@ public final class TransferLeaderHandler
         return done;
     }
 
-    private static ErrorCode start(Replica replica, int to, String reason) {
-        return switch (replica.group().transferLeadership(to, reason)) {
+    private static ErrorCode start(ReplicaView replica, int to, String reason) {
+        return switch (replica.leadership().transferLeadership(to, reason)) {
             case STARTED -> ErrorCode.NONE;
             case NOT_LEADER -> ErrorCode.NOT_LEADER_OR_FOLLOWER;
             case BUSY -> ErrorCode.REBALANCE_IN_PROGRESS;
@@ -176,8 +176,9 @@ public final class TransferLeaderHandler
     }
 
     /** Looks now and then whether the target leads. On slow disks and links, the transfer and its election take seconds. */
-    private static void watch(Replica replica, int to, long watchedMs, CompletableFuture<ErrorCode> done) {
-        boolean underWay = replica.group().core().isTransferring() || replica.leaderId() == RaftCore.NO_NODE;
+    private static void watch(ReplicaView replica, int to, long watchedMs, CompletableFuture<ErrorCode> done) {
+        boolean underWay = replica.quorum().status().transferTarget() != QuorumView.NO_NODE
+                || replica.leaderId() == QuorumView.NO_NODE;
         if (replica.leaderId() == to) {
             done.complete(ErrorCode.NONE);
         } else if (watchedMs >= (underWay ? MAX_WATCH_MS : MIN_WATCH_MS)) {

@@ -5,8 +5,7 @@ import io.flotilla.broker.api.share.ShareSessions.Session;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
@@ -62,7 +61,7 @@ final class ShareFetch {
         final PartitionId id;
 
         /** Null if this broker cannot serve the partition. */
-        final @Nullable Replica replica;
+        final @Nullable ReplicaView replica;
 
         Acquired outcome;
 
@@ -148,7 +147,7 @@ final class ShareFetch {
         }
     }
 
-    private void ask(int index, Part part, Replica replica) {
+    private void ask(int index, Part part, ReplicaView replica) {
         part.due = false;
         Demand demand = new Demand(
                 session.member().memberId(),
@@ -216,13 +215,13 @@ final class ShareFetch {
      * proof enough, so a busy consumer needs no round trip to the followers.
      */
     private static CompletableFuture<Boolean> confirm(Part part, @Nullable AcknowledgeResult acknowledged) {
-        Replica replica = part.replica;
+        ReplicaView replica = part.replica;
         if (replica == null
                 || !(part.outcome instanceof Acquired.Records records)
                 || AcknowledgeResult.OK.equals(acknowledged)) {
             return CompletableFuture.completedFuture(true);
         }
-        return PartitionCalls.ask(replica, replica::confirm).thenApply(current -> {
+        return replica.ask(replica::confirm).thenApply(current -> {
             boolean leads = current && replica.isLeading() && replica.term() == records.term();
             if (!leads) {
                 fail(part, ErrorCode.NOT_LEADER_OR_FOLLOWER);

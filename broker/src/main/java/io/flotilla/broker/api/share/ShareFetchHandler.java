@@ -5,7 +5,7 @@ import io.flotilla.broker.api.share.ShareSessions.Member;
 import io.flotilla.broker.api.share.ShareSessions.Session;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.quota.Quotas;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.FetchMemory;
@@ -162,7 +162,7 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
 
     private void verifyAdded(RequestContext context, Session session) {
         for (PartitionId id : session.added()) {
-            Replica replica = requests.find(context, id).replica();
+            ReplicaView replica = requests.find(context, id).replica();
             if (replica != null) {
                 replica.loop().execute(() -> requests.partitions()
                         .verify(replica, session.member().groupId()));

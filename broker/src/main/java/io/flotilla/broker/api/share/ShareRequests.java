@@ -7,7 +7,6 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
@@ -98,7 +97,7 @@ public record ShareRequests(FeatureGate gate, Partitions replicas, SharePartitio
         } catch (ApiException e) {
             return CompletableFuture.completedFuture(new AcknowledgeResult(e.error(), e.getMessage()));
         }
-        return PartitionCalls.ask(found.replica(), () -> partitions
+        return found.replica().ask(() -> partitions
                 .acknowledge(found.replica(), member.groupId(), member.memberId(), runs)
                 .toCompletableFuture());
     }

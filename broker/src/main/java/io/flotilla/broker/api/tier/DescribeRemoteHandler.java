@@ -2,7 +2,7 @@ package io.flotilla.broker.api.tier;
 
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -52,7 +52,7 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
     @Override
     public CompletableFuture<DescribeRemoteResponse> handle(RequestContext context, DescribeRemoteRequest request) {
         Set<UUID> topics = new HashSet<>(request.topicIds());
-        List<Replica> tiered = replicas.all().stream()
+        List<? extends ReplicaView> tiered = replicas.all().stream()
                 .filter(replica -> topics.contains(replica.id().topicId()) && replica.isServing() && replica.isTiered())
                 .toList();
         return Futures.gather(tiered, replica -> CompletableFuture.supplyAsync(() -> describe(replica), replica.loop()))
@@ -62,16 +62,16 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
                         .build());
     }
 
-    private static Partition describe(Replica replica) {
-        long uploaded = replica.log().manifest().endOffset();
-        long localOnlyBytes = replica.log().tiering().pieces().stream()
+    private static Partition describe(ReplicaView replica) {
+        long uploaded = replica.stored().manifest().endOffset();
+        long localOnlyBytes = replica.stored().tiering().pieces().stream()
                 .filter(piece -> piece.nextOffset() > uploaded)
                 .mapToLong(piece -> piece.sizeInBytes())
                 .sum();
         return new Partition(
                 replica.id().topicId(),
                 replica.id().partition(),
-                replica.log().manifest().sizeInBytes(),
+                replica.stored().manifest().sizeInBytes(),
                 localOnlyBytes);
     }
 

@@ -4,8 +4,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
@@ -59,15 +58,15 @@ public final class VerifyRemoteHandler implements Handler<VerifyRemoteRequest, V
         if (topic == null || !topic.hasPartition(request.partition())) {
             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The partition does not exist");
         }
-        Replica replica = replicas.get(new PartitionId(topic.id(), request.partition()));
+        ReplicaView replica = replicas.get(new PartitionId(topic.id(), request.partition()));
         if (replica == null || !replica.isLeading()) {
             throw new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This broker does not lead the partition");
         }
-        return PartitionCalls.ask(replica, () -> verify(replica, request.offset()));
+        return replica.ask(() -> verify(replica, request.offset()));
     }
 
-    private CompletableFuture<VerifyRemoteResponse> verify(Replica replica, long offset) {
-        Manifest manifest = replica.log().manifest();
+    private CompletableFuture<VerifyRemoteResponse> verify(ReplicaView replica, long offset) {
+        Manifest manifest = replica.stored().manifest();
         long start = Math.max(offset, replica.logStartOffset());
         return store.run(objects -> ObjectCheck.run(objects, manifest, start))
                 .thenApply(check -> VerifyRemoteResponse.builder()

@@ -38,9 +38,9 @@ import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Handler;
-import io.flotilla.log.PartitionLog;
+import io.flotilla.log.LogOffsets;
 import io.flotilla.log.model.LogId;
 import io.flotilla.raft.core.RecoveryTerms;
 import java.util.List;
@@ -82,17 +82,17 @@ public final class ControllerComponent implements Component {
                 parts.environment().random().newGenerator(),
                 parts.directories()::logs,
                 parts.directories().ignoreCase());
-        Replica replica = parts.metadataReplica();
-        if (replica != null && isFirstAfterRecovery(replica.log(), term)) {
+        ReplicaView replica = parts.metadataReplica();
+        if (replica != null && isFirstAfterRecovery(replica.offsets(), term)) {
             controller.pauseCleanupWhenLoaded(timers);
         }
         return controller;
     }
 
     /** Whether the last record predates a forced recovery, which may have lost later changes of settings. */
-    private static boolean isFirstAfterRecovery(PartitionLog log, int term) {
+    private static boolean isFirstAfterRecovery(LogOffsets log, int term) {
         long last = log.logEndOffset() - 1;
-        return last >= log.logStartOffset() && RecoveryTerms.isRecoveryBetween(log.termAt(log.indexOf(last)), term);
+        return last >= log.logStartOffset() && RecoveryTerms.isRecoveryBetween(log.epochAt(last), term);
     }
 
     /** Runs commands on the controller, for components that change metadata. */

@@ -5,7 +5,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataFollower;
 import io.flotilla.broker.metrics.Gauge;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.function.Predicate;
 
@@ -18,7 +18,7 @@ final class BrokerGauges {
         count(
                 metrics.gauge("flotilla_replicas_leading", "Replicas that lead their partition"),
                 replicas,
-                Replica::isLeading);
+                ReplicaView::isLeading);
         count(
                 metrics.gauge("flotilla_replicas_leaderless", "Replicas that know no leader of their partition"),
                 replicas,
@@ -31,7 +31,7 @@ final class BrokerGauges {
                 .follow(() -> replicas.damaged().values().stream()
                                 .filter(problem -> !problem.startsWith(ReplicaCodes.RESTORING))
                                 .count()
-                        + replicas.all().stream().filter(Replica::isFailed).count());
+                        + replicas.all().stream().filter(ReplicaView::isFailed).count());
         count(
                 metrics.gauge(
                         "flotilla_members_changing",
@@ -51,15 +51,15 @@ final class BrokerGauges {
     static void followTransactions(Metrics metrics, Replicas replicas, Clock clock) {
         metrics.gauge("flotilla_transactions_open", "Open transactions in partitions led here, counted per partition")
                 .follow(() -> replicas.all().stream()
-                        .filter(Replica::isLeading)
-                        .mapToLong(Replica::openTransactions)
+                        .filter(ReplicaView::isLeading)
+                        .mapToLong(ReplicaView::openTransactions)
                         .sum());
         metrics.gauge("flotilla_transaction_oldest_age_seconds", "Age of the oldest transaction in partitions led here")
                 .follow(() -> {
                     long nowMs = clock.millis();
                     long oldestMs = replicas.all().stream()
-                            .filter(Replica::isLeading)
-                            .mapToLong(Replica::oldestTransactionMs)
+                            .filter(ReplicaView::isLeading)
+                            .mapToLong(ReplicaView::oldestTransactionMs)
                             .reduce(nowMs, Math::min);
                     return (nowMs - oldestMs) / 1_000;
                 });
@@ -71,7 +71,7 @@ final class BrokerGauges {
                         .reduce(0, Math::max));
     }
 
-    private static void count(Gauge gauge, Replicas replicas, Predicate<Replica> what) {
+    private static void count(Gauge gauge, Replicas replicas, Predicate<ReplicaView> what) {
         gauge.follow(() -> replicas.all().stream().filter(what).count());
     }
 }

@@ -5,7 +5,7 @@ import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.upkeep.Slices;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
@@ -43,7 +43,7 @@ final class BrokerLogDirs implements LogDirs {
 
     @Override
     public CompletableFuture<List<LogDir>> describe(Set<PartitionId> partitions) {
-        return Slices.collect(replicas(partitions), Replica::loop, BrokerLogDirs::placed)
+        return Slices.collect(replicas(partitions), ReplicaView::loop, BrokerLogDirs::placed)
                 .thenCombine(moves.futures(), (sizes, futures) -> {
                     List<Placed> placed = new ArrayList<>(sizes);
                     futures.stream()
@@ -54,14 +54,15 @@ final class BrokerLogDirs implements LogDirs {
                 .thenApplyAsync(this::describe, blocking);
     }
 
-    private static Placed placed(Replica replica) {
+    private static Placed placed(ReplicaView replica) {
         long lag = Math.max(0, replica.highWatermark() - replica.logEndOffset());
         return new Placed(
-                replica.directory(), new ReplicaSize(replica.id(), replica.log().sizeInBytes(), lag, false));
+                replica.directory(),
+                new ReplicaSize(replica.id(), replica.stored().sizeInBytes(), lag, false));
     }
 
     /** Brokers ask about single partitions, and often: that is not to cost a look at each replica here. */
-    private Collection<Replica> replicas(Set<PartitionId> partitions) {
+    private Collection<? extends ReplicaView> replicas(Set<PartitionId> partitions) {
         return partitions == null
                 ? replicas.all()
                 : partitions.stream()
@@ -71,7 +72,7 @@ final class BrokerLogDirs implements LogDirs {
     }
 
     private Placed future(ReplicaMoves.Future future) {
-        Replica replica = replicas.get(future.id());
+        ReplicaView replica = replicas.get(future.id());
         long lag = replica == null ? 0 : replica.highWatermark() - replica.logStartOffset();
         return new Placed(future.directory(), new ReplicaSize(future.id(), future.bytes(), lag, true));
     }

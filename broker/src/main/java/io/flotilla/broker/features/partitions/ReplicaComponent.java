@@ -1,9 +1,6 @@
 package io.flotilla.broker.features.partitions;
 
 import io.flotilla.broker.api.internal.DescribeReplicasHandler;
-import io.flotilla.broker.api.internal.ForceReplicaHandler;
-import io.flotilla.broker.api.internal.RangeChecksumHandler;
-import io.flotilla.broker.api.internal.ReadCommittedHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
@@ -14,6 +11,9 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.features.connections.ListenerComponent;
 import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.maintenance.ForceReplicaHandler;
+import io.flotilla.broker.maintenance.RangeChecksumHandler;
+import io.flotilla.broker.maintenance.ReadCommittedHandler;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.monitor.DescribeBrokerStatusHandler;
 import io.flotilla.broker.monitor.DiskTrends;

@@ -6,7 +6,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.mirror.PartitionReports;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.LinkedHashMap;
@@ -35,7 +35,7 @@ public final class Copiers implements PartitionReports {
     }
 
     /** A mirror's leadership or record may have changed. Call it on the replica's loop. */
-    public void update(Replica replica) {
+    public void update(ReplicaView replica) {
         used = true;
         Objects.requireNonNull(loops.get(replica.loop())).update(replica);
     }

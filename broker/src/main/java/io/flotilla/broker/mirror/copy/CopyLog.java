@@ -1,10 +1,8 @@
 package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
-import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.replica.ReplicaMirror;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.ServingRules;
-import io.flotilla.log.PartitionLog;
 import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.log.mirror.MirrorMark.Progress;
 import io.flotilla.log.model.SegmentInfo;
@@ -19,17 +17,15 @@ import org.jspecify.annotations.Nullable;
  * first, so the next leader can repeat it. A step that returns false must be tried again.
  */
 final class CopyLog {
-    private final PartitionLog log;
-    private final ReplicaMirror mirror;
+    private final ReplicaView replica;
     private final MirrorTopic topic;
     private final int partition;
 
     /** The highest log start that this leader has proposed. */
     private long proposedStart;
 
-    CopyLog(Replica replica, MirrorTopic topic) {
-        this.log = replica.log();
-        this.mirror = replica.mirror();
+    CopyLog(ReplicaView replica, MirrorTopic topic) {
+        this.replica = replica;
         this.topic = topic;
         this.partition = replica.id().partition();
     }
@@ -37,13 +33,13 @@ final class CopyLog {
     /** The state of this generation, committed or not; null until it has begun. */
     @Nullable
     MirrorMark mark() {
-        MirrorMark latest = log.mirror().latest();
+        MirrorMark latest = replica.mirror().latestMark();
         return latest != null && latest.generation() == topic.generation() ? latest : null;
     }
 
     /** Whether the log is in a later generation than this broker's metadata. */
     boolean isAheadOfMetadata() {
-        MirrorMark latest = log.mirror().latest();
+        MirrorMark latest = replica.mirror().latestMark();
         return latest != null && latest.generation() > topic.generation();
     }
 
@@ -58,7 +54,7 @@ final class CopyLog {
     Trouble adoptionTrouble() {
         List<Long> ends = topic.adoptedAt();
         long adoptedAt = partition < ends.size() ? ends.get(partition) : 0;
-        long end = log.logEndOffset();
+        long end = replica.offsets().logEndOffset();
         return mark() != null || end == adoptedAt || (end < adoptedAt && isEmpty())
                 ? null
                 : Trouble.notAdoptable(end, adoptedAt);
@@ -71,38 +67,40 @@ final class CopyLog {
 
     /** Whether the log's last record has this leader epoch. Another log that got the same offset in that epoch has the same records. */
     boolean endsInEpoch(int epoch) {
-        long end = log.logEndOffset();
-        return log.endOffsetForEpoch(epoch).endOffset() == end
-                && log.endOffsetForEpoch(epoch - 1).endOffset() < end;
+        long end = replica.offsets().logEndOffset();
+        return replica.offsets().endOffsetForEpoch(epoch).endOffset() == end
+                && replica.offsets().endOffsetForEpoch(epoch - 1).endOffset() < end;
     }
 
     /** Whether the log holds no offset. */
     boolean isEmpty() {
-        return log.logStartOffset() >= log.logEndOffset();
+        return replica.offsets().logStartOffset() >= replica.offsets().logEndOffset();
     }
 
     /** The next offset to fetch. The log ends before it until the first batch shows how wide the gap is. */
     long position() {
         MirrorMark mark = mark();
-        return Math.max(log.logEndOffset(), mark == null ? 0 : mark.progress().resumeOffset());
+        return Math.max(
+                replica.offsets().logEndOffset(),
+                mark == null ? 0 : mark.progress().resumeOffset());
     }
 
     /** The source's leader epoch of the offset before the {@link #position}, or {@link MirrorMark#NO_EPOCH}. */
     int lastEpoch() {
         MirrorMark mark = mark();
-        return mark == null || position() > log.logEndOffset()
+        return mark == null || position() > replica.offsets().logEndOffset()
                 ? MirrorMark.NO_EPOCH
-                : mark.progress().lastEpoch(log.logEndOffset());
+                : mark.progress().lastEpoch(replica.offsets().logEndOffset());
     }
 
     /** Begins the copy, and skips what the source has deleted. The source must be known not to have diverged. */
     boolean resumeAt(long sourceStart, long nowMs) {
-        long end = log.logEndOffset();
+        long end = replica.offsets().logEndOffset();
         if (mark() == null) {
             Progress progress = end == 0
                     ? Progress.startingAt(sourceStart, nowMs)
                     : Progress.startingAt(end, newestRecordMs(nowMs));
-            if (!mirror.append(first(progress))) {
+            if (!replica.mirror().append(first(progress))) {
                 return false;
             }
         }
@@ -113,15 +111,19 @@ final class CopyLog {
         followStart(end);
         MirrorMark mark = Objects.requireNonNull(mark());
         return isEmpty()
-                && mirror.append(
-                        mark.with(mark.progress().skipping(end, sourceStart)).clearingProducers());
+                && replica.mirror()
+                        .append(mark.with(mark.progress().skipping(end, sourceStart))
+                                .clearingProducers());
     }
 
     /** The source took over an adopted log no earlier than this. */
     private long newestRecordMs(long nowMs) {
         return Math.min(
                 nowMs,
-                log.segments().stream().mapToLong(SegmentInfo::newestMs).max().orElse(0));
+                replica.stored().segments().stream()
+                        .mapToLong(SegmentInfo::newestMs)
+                        .max()
+                        .orElse(0));
     }
 
     private MirrorMark first(Progress progress) {
@@ -131,8 +133,9 @@ final class CopyLog {
 
     /** Deletes what the source has deleted, as far as it is copied. */
     void followStart(long sourceStart) {
-        long start = Math.min(sourceStart, log.logEndOffset());
-        if (start > Math.max(proposedStart, log.logStartOffset()) && mirror.startLogAt(start)) {
+        long start = Math.min(sourceStart, replica.offsets().logEndOffset());
+        if (start > Math.max(proposedStart, replica.offsets().logStartOffset())
+                && replica.mirror().startLogAt(start)) {
             proposedStart = start;
         }
     }
@@ -142,15 +145,17 @@ final class CopyLog {
         MirrorMark mark = Objects.requireNonNull(mark());
         Progress progress = mark.progress();
         return epoch == progress.epoch()
-                || mirror.append(
-                        mark.with(progress.withEpoch(epoch, log.logEndOffset()).completeAt(completeMs)));
+                || replica.mirror()
+                        .append(mark.with(
+                                progress.withEpoch(epoch, replica.offsets().logEndOffset())
+                                        .completeAt(completeMs)));
     }
 
     /** Stores the time for the next leader, if the stored one is older by an interval. */
     void saveComplete(long completeMs, long intervalMs) {
         MirrorMark mark = Objects.requireNonNull(mark());
         if (mark.end() == null && completeMs - mark.progress().completeMs() >= intervalMs) {
-            mirror.append(mark.with(mark.progress().completeAt(completeMs)));
+            replica.mirror().append(mark.with(mark.progress().completeAt(completeMs)));
         }
     }
 
@@ -158,7 +163,8 @@ final class CopyLog {
     void stop(Trouble why) {
         MirrorMark mark = mark();
         if (mark != null && mark.end() == null) {
-            mirror.append(mark.endedBy(new MirrorMark.Stopped(Objects.requireNonNull(why.cause()), why.problem())));
+            replica.mirror()
+                    .append(mark.endedBy(new MirrorMark.Stopped(Objects.requireNonNull(why.cause()), why.problem())));
         }
     }
 
@@ -170,31 +176,32 @@ final class CopyLog {
 
     /** Ends the copy, aborts the source's open transactions, and appends the entry that opens the partition. */
     boolean promote(ServingRules rules) {
-        MirrorMark latest = log.mirror().latest();
+        MirrorMark latest = replica.mirror().latestMark();
         MirrorMark mark = mark();
         if (isAheadOfMetadata() || (mark != null && mark.isPromoted())) {
             return true;
         }
         // Of a copy that never began, no offset is known to match the source.
-        long end = mark == null ? 0 : log.logEndOffset();
+        long end = mark == null ? 0 : replica.offsets().logEndOffset();
         mark = mark == null ? first(Progress.startingAt(0, 0)) : mark;
         if (latest == null || latest.isPromoted()) {
             // Nothing was copied, so the producers and transactions are this cluster's own.
-            return mirror.append(mark.endedBy(new MirrorMark.Promoted(end)));
+            return replica.mirror().append(mark.endedBy(new MirrorMark.Promoted(end)));
         }
         if (mark.end() instanceof MirrorMark.Opening opening) {
             end = opening.offset();
-        } else if (!mirror.append(mark.endedBy(new MirrorMark.Opening(end)))) {
+        } else if (!replica.mirror().append(mark.endedBy(new MirrorMark.Opening(end)))) {
             return false;
         }
-        for (OpenTransaction open : log.producers().openTransactions()) {
+        for (OpenTransaction open : replica.transactions().open()) {
             int coordinatorEpoch = Math.max(0, open.coordinatorEpoch());
-            if (!mirror.appendMarker(
-                    new TransactionMarker(open.producerId(), open.producerEpoch(), false, coordinatorEpoch))) {
+            if (!replica.mirror()
+                    .appendMarker(
+                            new TransactionMarker(open.producerId(), open.producerEpoch(), false, coordinatorEpoch))) {
                 return false;
             }
         }
         MirrorMark promoted = mark.endedBy(new MirrorMark.Promoted(end));
-        return mirror.append(rules.clearsProducersAtPromotion() ? promoted.clearingProducers() : promoted);
+        return replica.mirror().append(rules.clearsProducersAtPromotion() ? promoted.clearingProducers() : promoted);
     }
 }

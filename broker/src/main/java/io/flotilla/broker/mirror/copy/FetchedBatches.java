@@ -1,7 +1,6 @@
 package io.flotilla.broker.mirror.copy;
 
-import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.replica.ReplicaMirror;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.BatchFault;
 import io.flotilla.wire.record.InvalidBatchException;
@@ -22,8 +21,7 @@ final class FetchedBatches {
     private static final int MAX_PINNED_RATIO = 16;
 
     private final MirrorPartition partition;
-    private final Replica replica;
-    private final ReplicaMirror mirror;
+    private final ReplicaView replica;
     private final CopyLog copy;
     private final ByteBuf records;
     private final long highWatermark;
@@ -42,7 +40,6 @@ final class FetchedBatches {
             MirrorPartition partition, ByteBuf records, long highWatermark, long responseBytes, boolean wasEmpty) {
         this.partition = partition;
         this.replica = partition.replica();
-        this.mirror = replica.mirror();
         this.copy = partition.copy();
         this.records = records;
         this.highWatermark = highWatermark;
@@ -89,7 +86,7 @@ final class FetchedBatches {
             return true;
         }
         boolean kept = batch.isControl() ? isMarker(batch) : batch.recordCount() > 0;
-        if (kept && base < replica.log().logEndOffset()) {
+        if (kept && base < replica.offsets().logEndOffset()) {
             // Batches keep their bounds in every replica and compaction, so this one has replaced what was copied.
             if (partition.rules().stopsAtDivergence()) {
                 return stop(Trouble.diverged(base, position));
@@ -103,13 +100,13 @@ final class FetchedBatches {
         }
         if (!kept
                 && batch.isControl()
-                && replica.log().producers().transactions().isOpen(batch.producerId())) {
+                && replica.transactions().open().stream().anyMatch(open -> open.producerId() == batch.producerId())) {
             return stop(Trouble.markerLost(base));
         }
-        if (!mirror.hasCapacity()
+        if (!replica.mirror().hasCapacity()
                 || !copy.enterEpoch(batch.partitionLeaderEpoch(), partition.completeMs())
-                || !mirror.fillTo(kept ? base : next)
-                || (kept && !mirror.appendCopy(bytesOf(batch)))) {
+                || !replica.mirror().fillTo(kept ? base : next)
+                || (kept && !replica.mirror().appendCopy(bytesOf(batch)))) {
             return false;
         }
         if (kept) {
@@ -132,7 +129,7 @@ final class FetchedBatches {
             return "its offsets contradict its record count";
         } else if (next > position && next > highWatermark) {
             return "it ends at offset " + next + ", beyond the source's high watermark " + highWatermark;
-        } else if (batch.baseOffset() - replica.log().logEndOffset() > MAX_GAP) {
+        } else if (batch.baseOffset() - replica.offsets().logEndOffset() > MAX_GAP) {
             return "it follows a gap of more than " + MAX_GAP + " offsets";
         }
         return null;

@@ -7,7 +7,7 @@ import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.HashMap;
@@ -44,7 +44,7 @@ final class LoopCopier {
     }
 
     /** A replica's leadership or mirror record may have changed. */
-    void update(Replica replica) {
+    void update(ReplicaView replica) {
         MirrorPartition known = partitions.get(replica.id());
         if (known != null && !known.isCurrent()) {
             partitions.remove(replica.id());

@@ -5,7 +5,7 @@ import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.source.Backoff;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.wire.frame.ErrorCode;
@@ -38,7 +38,7 @@ final class MirrorPartition {
      */
     record Position(long offset, int lastEpoch, int leaderEpoch) {}
 
-    private final Replica replica;
+    private final ReplicaView replica;
     private final int term;
     private final MirrorTopic topic;
     private final CopyLog copy;
@@ -62,7 +62,7 @@ final class MirrorPartition {
     /** Why the link does not copy; null while it does. */
     private @Nullable String paused;
 
-    MirrorPartition(Replica replica, MirrorTopic topic, ListenerSettings link, Clock clock, ServingRules rules) {
+    MirrorPartition(ReplicaView replica, MirrorTopic topic, ListenerSettings link, Clock clock, ServingRules rules) {
         this.replica = replica;
         this.term = replica.term();
         this.topic = topic;
@@ -76,7 +76,7 @@ final class MirrorPartition {
         tombstoneRetentionMs();
     }
 
-    Replica replica() {
+    ReplicaView replica() {
         return replica;
     }
 
@@ -86,7 +86,7 @@ final class MirrorPartition {
     }
 
     String topicName() {
-        return replica.log().id().topic();
+        return replica.topic();
     }
 
     int index() {
@@ -318,7 +318,7 @@ final class MirrorPartition {
                     .problem(shown.problem())
                     .build();
         }
-        String shortage = replica.spaceShortage();
+        String shortage = replica.writes().spaceShortage();
         return report.state((lag.sourceEnd() < 0 ? CopyState.STARTING : CopyState.COPYING).code())
                 .problem(shortage == null ? null : "The copy waits, because " + shortage)
                 .build();

@@ -259,7 +259,7 @@ final class SourceFetch {
             partition.replica().mirror().fillTo(sourceEnd);
         }
         copy.followStart(answer.body().logStartOffset());
-        partition.lag().fetched(sourceEnd, partition.replica().log().logEndOffset(), askedMs, clock.millis());
+        partition.lag().fetched(sourceEnd, partition.replica().offsets().logEndOffset(), askedMs, clock.millis());
         if (partition.replica().config().compact()) {
             copy.saveComplete(
                     partition.completeMs(), Math.max(MIN_SAVE_INTERVAL_MS, partition.tombstoneRetentionMs() / 4));

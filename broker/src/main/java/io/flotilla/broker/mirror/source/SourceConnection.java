@@ -71,11 +71,6 @@ public final class SourceConnection {
         return endpoint.address();
     }
 
-    /** Returns the cluster id that the broker gave on the latest connection, which a response has just come from; empty before that. */
-    public String clusterId() {
-        return handshake == null ? "" : handshake.clusterId();
-    }
-
     /** Sends a request other than Fetch in the newest version that both sides have. */
     public <R extends ApiMessage> CompletableFuture<R> call(Class<R> type, ApiMessage request) {
         ApiKey api = ApiKey.of(request.apiKey()).orElseThrow();

@@ -6,8 +6,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
@@ -84,15 +83,15 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
                 || request.partition() >= mirror.partitions()) {
             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The partition is no mirror of this link");
         }
-        Replica replica = replicas.get(new PartitionId(mirror.topicId(), request.partition()));
+        ReplicaView replica = replicas.get(new PartitionId(mirror.topicId(), request.partition()));
         if (replica == null || !replica.isLeading()) {
             throw new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This broker does not lead the partition");
         }
-        return PartitionCalls.ask(replica, () -> answer(request, mirror, replica));
+        return replica.ask(() -> answer(request, mirror, replica));
     }
 
     private CompletableFuture<DigestMirrorResponse> answer(
-            DigestMirrorRequest request, MirrorTopic mirror, Replica replica) {
+            DigestMirrorRequest request, MirrorTopic mirror, ReplicaView replica) {
         long copied = copiedOffset(mirror, replica);
         if (request.offset() >= copied || (request.offset() >= 0 && request.offset() < replica.logStartOffset())) {
             throw new ApiException(ErrorCode.OFFSET_OUT_OF_RANGE, "The copy does not include this offset");
@@ -111,8 +110,8 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
                         .build());
     }
 
-    private static long copiedOffset(MirrorTopic mirror, Replica replica) {
-        MirrorMark mark = replica.log().mirror().latest();
+    private static long copiedOffset(MirrorTopic mirror, ReplicaView replica) {
+        MirrorMark mark = replica.mirror().latestMark();
         if (mark == null || mark.generation() != mirror.generation()) {
             return 0;
         }

@@ -12,7 +12,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.ProduceRequest;
@@ -60,7 +60,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
 
     @Override
     public CompletionStage<Integer> write(
-            String groupId, Replica source, List<DeadLetter> letters, String topic, boolean copy) {
+            String groupId, ReplicaView source, List<DeadLetter> letters, String topic, boolean copy) {
         MetadataImage image = metadata.image();
         ConfigLayers layers =
                 new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());

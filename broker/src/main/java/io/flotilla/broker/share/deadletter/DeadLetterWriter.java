@@ -1,6 +1,6 @@
 package io.flotilla.broker.share.deadletter;
 
-import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.replica.ReplicaView;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -15,5 +15,5 @@ public interface DeadLetterWriter {
      *     have been written all the same. It is a {@link LetterRefusedException} if one of the letters caused it
      */
     CompletionStage<Integer> write(
-            String groupId, Replica source, List<DeadLetter> letters, String topic, boolean copy);
+            String groupId, ReplicaView source, List<DeadLetter> letters, String topic, boolean copy);
 }

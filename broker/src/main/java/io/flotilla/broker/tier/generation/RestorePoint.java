@@ -47,13 +47,6 @@ public record RestorePoint(
         return objects().stream().mapToLong(RemoteObject::maxTimestamp).max().orElse(-1);
     }
 
-    /** When its newest records were saved, in milliseconds since the epoch, or -1. */
-    public long savedMs() {
-        return isCopy()
-                ? copy.savedMs()
-                : objects().stream().mapToLong(RemoteObject::uploadedMs).max().orElse(-1);
-    }
-
     /** Begins to read its batches. See {@link ObjectScan}. */
     public ObjectScan scan(ObjectStore store, long fromOffset, Executor threads) {
         return new ObjectScan(new ObjectReader(store, this::prefix), objects(), fromOffset, endOffset(), threads);

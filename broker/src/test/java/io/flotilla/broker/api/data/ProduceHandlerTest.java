@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.dispatch.Dispatcher;
+import io.flotilla.broker.dispatch.DispatcherFixture;
 import io.flotilla.broker.dispatch.RequestLimits;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metrics.Metrics;
@@ -172,7 +173,7 @@ class ProduceHandlerTest {
     private TestConnection connect(int broker) {
         Metrics metrics = new Metrics();
         HandlerTable table = new HandlerTable(List.of(handler(broker)), Optional::empty, cluster.loop, metrics);
-        Dispatcher dispatcher = new Dispatcher(
+        Dispatcher dispatcher = DispatcherFixture.newDispatcher(
                 table, RequestLimits.of(MemoryPlan.fixed(() -> 0)), null, cluster.loop, cluster.loop, metrics);
         return new TestConnection(cluster.loop, dispatcher.client("PLAINTEXT"));
     }

@@ -7,6 +7,7 @@ import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
+import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.TestClient;
 import io.flotilla.testing.NoLeaks;
@@ -250,7 +251,7 @@ class WaitingFetchTest extends FetchFixture {
                     .replicas()
                     .get(id)
                     .writes()
-                    .produce(batch, Long.MAX_VALUE / 2, result -> {}));
+                    .produce(batch, Acks.MAJORITY, Long.MAX_VALUE / 2, result -> {}));
         }
         client.run();
         assertThat(answer).isNotDone();

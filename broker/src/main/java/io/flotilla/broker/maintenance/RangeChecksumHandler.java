@@ -1,9 +1,7 @@
-package io.flotilla.broker.api.internal;
+package io.flotilla.broker.maintenance;
 
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.maintenance.RangeChecksums;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -48,7 +46,7 @@ public final class RangeChecksumHandler implements Handler<RangeChecksumRequest,
             return CompletableFuture.completedFuture(
                     error(context, request, ErrorCode.NOT_LEADER_OR_FOLLOWER, "no replica is open here"));
         }
-        return PartitionCalls.ask(replica, () -> RangeChecksums.of(replica, request, blocking));
+        return replica.ask(() -> RangeChecksums.of(replica, request, blocking));
     }
 
     @Override

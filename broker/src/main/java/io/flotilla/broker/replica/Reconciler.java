@@ -1,7 +1,10 @@
-package io.flotilla.broker.membership;
+package io.flotilla.broker.replica;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogBursts;
+import io.flotilla.broker.membership.Assignments;
+import io.flotilla.broker.membership.Goal;
+import io.flotilla.broker.membership.Membership;
 import io.flotilla.broker.membership.Membership.Step;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.core.ChangeResult;
@@ -24,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * nothing: what to do next follows from the goal and from the configuration in the log, so another leader goes on where this
  * one stopped, and another goal turns it round at any step. Used on the replica's loop only.
  */
-public final class Reconciler {
+final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
     private static final LogBursts.Kind CHANGES =
             new LogBursts.Kind(LOG, "Partitions led here changed their members {} more times");
@@ -54,8 +57,7 @@ public final class Reconciler {
 
     private volatile Membership membership = Membership.UNKNOWN;
 
-    public Reconciler(
-            PartitionId partition, String name, EventLoop loop, Assignments assignments, LogBursts logBursts) {
+    Reconciler(PartitionId partition, String name, EventLoop loop, Assignments assignments, LogBursts logBursts) {
         this.partition = partition;
         this.name = name;
         this.loop = loop;
@@ -64,16 +66,16 @@ public final class Reconciler {
     }
 
     /** How far things are. Any thread. */
-    public Membership membership() {
+    Membership membership() {
         return membership;
     }
 
-    public void start(RaftGroup started) {
+    void start(RaftGroup started) {
         group = started;
     }
 
     /** Metadata wants these members. */
-    public void want(Goal wanted) {
+    void want(Goal wanted) {
         if (!wanted.equals(goal)) {
             goal = wanted;
             look();
@@ -81,13 +83,13 @@ public final class Reconciler {
     }
 
     /** Something about the members is new. */
-    public void changed(MembersNews changed) {
+    void changed(MembersNews changed) {
         news = changed;
         look();
     }
 
     /** This replica leads and has committed in its term, or no longer does. */
-    public void lead(boolean now) {
+    void lead(boolean now) {
         leading = now;
         fresh = false;
         look();

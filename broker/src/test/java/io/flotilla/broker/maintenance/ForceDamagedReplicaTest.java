@@ -1,4 +1,4 @@
-package io.flotilla.broker.api.internal;
+package io.flotilla.broker.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

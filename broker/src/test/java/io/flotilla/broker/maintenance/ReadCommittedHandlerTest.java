@@ -1,8 +1,7 @@
-package io.flotilla.broker.api.internal;
+package io.flotilla.broker.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.maintenance.Compaction;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.api.internal;
+package io.flotilla.broker.maintenance;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
@@ -9,7 +9,6 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
@@ -89,16 +88,10 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no open replica here");
         }
         boolean isMetadata = id.equals(PartitionId.METADATA);
-        return (isMetadata ? delay(context.loop(), CALLS_MS) : noteGoingOn(context.loop(), id))
+        return (isMetadata ? context.loop().delay(CALLS_MS) : noteGoingOn(context.loop(), id))
                 .thenCompose(nothing -> replica == null
-                        ? openDamaged(id).thenCompose(opened -> PartitionCalls.ask(opened, () -> lead(context, opened)))
-                        : PartitionCalls.ask(replica, () -> force(context, request, replica)));
-    }
-
-    private static CompletableFuture<Void> delay(EventLoop loop, long ms) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        loop.schedule(() -> over.complete(null), ms);
-        return over;
+                        ? openDamaged(id).thenCompose(opened -> opened.ask(() -> lead(context, opened)))
+                        : replica.ask(() -> force(context, request, replica)));
     }
 
     /** The leader of the metadata may be a new one itself. */
@@ -147,7 +140,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
 
     private CompletableFuture<ForceReplicaResponse> force(
             RequestContext context, ForceReplicaRequest request, Replica replica) {
-        long lastIndex = replica.group().core().lastIndex();
+        long lastIndex = replica.quorum().status().lastIndex();
         if (replica.term() != request.term() || lastIndex != request.lastIndex()) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
@@ -171,15 +164,15 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
 
     /** Has a replica lead alone that was damaged. The only one there ever was needs nobody's word for it. */
     private CompletableFuture<ForceReplicaResponse> lead(RequestContext context, Replica opened) {
-        return opened.group().core().role() == Role.LEADER ? watch(opened) : force(context, opened);
+        return opened.quorum().status().role() == Role.LEADER ? watch(opened) : force(context, opened);
     }
 
     private CompletableFuture<ForceReplicaResponse> force(RequestContext context, Replica replica) {
         boolean isEmptyMetadata = replica.id().equals(PartitionId.METADATA)
-                && replica.group().core().lastIndex() == 0;
+                && replica.quorum().status().lastIndex() == 0;
         String obstacle = isEmptyMetadata ? obstacleToNewMetadata() : missingSnapshot(replica);
         if (obstacle == null) {
-            obstacle = replica.group().core().configuration().members().isEmpty()
+            obstacle = replica.quorum().configuration().members().isEmpty()
                     ? foundAnew(context, replica)
                     : forceSoleVoter(context, replica);
         }
@@ -209,7 +202,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
                     id.partition());
             return CompletableFuture.completedFuture(null);
         }
-        return delay(loop, LOOK_MS).thenCompose(nothing -> awaitRecord(loop, id, term, polls - 1));
+        return loop.delay(LOOK_MS).thenCompose(nothing -> awaitRecord(loop, id, term, polls - 1));
     }
 
     /** Why a replica of the metadata cannot lead, or null. A replica drops its old log before it copies the snapshot. */
@@ -261,7 +254,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
 
     private static CompletableFuture<ForceReplicaResponse> watch(Replica replica) {
         CompletableFuture<ForceReplicaResponse> done = new CompletableFuture<>();
-        watch(replica, replica.group().core().term(), LOOKS, done);
+        watch(replica, replica.quorum().status().term(), LOOKS, done);
         return done;
     }
 

@@ -1,8 +1,7 @@
-package io.flotilla.broker.api.internal;
+package io.flotilla.broker.maintenance;
 
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.PartitionCalls;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -55,7 +54,7 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
         if (replica == null || !replica.isServing()) {
             return CompletableFuture.completedFuture(error(ErrorCode.NOT_LEADER_OR_FOLLOWER));
         }
-        return PartitionCalls.ask(replica, () -> {
+        return replica.ask(() -> {
             PartitionLog log = replica.log();
             long committed = log.committedIndex();
             return read(log, request.firstIndex(), request.uncommitted() ? log.lastIndex() : committed, maxBytes)

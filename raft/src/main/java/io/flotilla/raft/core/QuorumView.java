@@ -1,0 +1,38 @@
+package io.flotilla.raft.core;
+
+import io.flotilla.raft.quorum.Configuration;
+import org.jspecify.annotations.NullMarked;
+
+/** Describes a Raft group as one replica sees it. Call it on the replica's loop. No method changes anything or fails. */
+@NullMarked
+public interface QuorumView {
+    /** The id that stands for no node. */
+    int NO_NODE = -1;
+
+    /** A snapshot of the role, the positions and the followers. It allocates, so avoid it for each record. */
+    RaftStatus status();
+
+    /** The members in force. */
+    Configuration configuration();
+
+    /** The term of the entry at {@code index}, or -1 if the log does not reach there. */
+    int termAt(long index);
+
+    /**
+     * True if this replica has a vote and remembers what it promised, and no change of the members is under way: then another one may begin
+     * anew and leave it to this one, and the rest, to decide.
+     */
+    boolean isFullMember();
+
+    /** True if this replica lost what it had promised and has not been readmitted. */
+    boolean isForgetful();
+
+    /** True if this replica may lack entries that it had acknowledged (see {@link DurableState#incomplete}). */
+    boolean isIncomplete();
+
+    /** True if others have committed entries that this replica does not have on its own disk yet. */
+    boolean isBehindCommit();
+
+    /** True if this replica follows a leader and holds every entry that it knows that leader to have committed. */
+    boolean hasReachedLeaderCommit();
+}
