@@ -181,6 +181,8 @@ public final class TlsEngines implements DialingEngines {
     private SslContext build(SslContextBuilder builder, SslProvider provider, TlsOffer offer) throws IOException {
         try {
             return builder.trustManager(KeyStores.trusting(material.trusted()))
+                    // Netty passes the key through a store in memory. PKCS12 would spend 20,000 hash rounds on that.
+                    .keyStoreType("JKS")
                     .sslProvider(provider)
                     .protocols(offer.versions())
                     .ciphers(offer.suites())
