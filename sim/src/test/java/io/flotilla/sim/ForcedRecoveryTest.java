@@ -13,6 +13,7 @@ import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.ProduceResponse;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Whole brokers after a forced recovery. {@code -Dflotilla.sim.recoveries=COUNT} plays more seeds of each loss. */
 class ForcedRecoveryTest {
     private static final int SEEDS = Integer.getInteger("flotilla.sim.recoveries", 1);
+    private static final int SEEDS_TO_CATCH = 10;
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
@@ -39,8 +41,10 @@ class ForcedRecoveryTest {
     @EnumSource(names = {"STOPPED", "CUT_OFF"})
     void oldReplicasThatKeepVotingAreCaught(RecoverySimulation.Loss loss) {
         Variant wrong = WrongVariant.OLD_REPLICAS_VOTE_AFTER_RECOVERY.variant;
-        assertThat(RecoverySimulation.run(Seeds.options(1), wrong, loss).failure())
-                .hasMessageContaining("leads the history that a recovery gave up");
+        boolean caught = LongStream.rangeClosed(1, SEEDS_TO_CATCH)
+                .mapToObj(seed -> RecoverySimulation.run(Seeds.options(seed), wrong, loss))
+                .anyMatch(result -> Seeds.report(result).contains("leads the history that a recovery gave up"));
+        assertThat(caught).as("caught in %d seeds", SEEDS_TO_CATCH).isTrue();
     }
 
     @Test

@@ -22,6 +22,12 @@ final class VariantSeeds {
                 .orElse(1);
     }
 
+    /** Returns the command that searches from a seed on, and stores the first that catches the variant. */
+    static String command(WrongVariant wrong, long first) {
+        return "mvn verify -Pfull -pl sim -am -Dtest='WrongVariantsTest#isCaught' -Dsurefire.failIfNoSpecifiedTests=false"
+                + " -Dflotilla.sim.write=true -Dflotilla.sim.variants=" + wrong + " -Dflotilla.sim.first=" + first;
+    }
+
     static synchronized void store(WrongVariant wrong, long seed) throws IOException {
         Stream<String> others = Files.readAllLines(FILE).stream().filter(line -> !line.startsWith(wrong + " "));
         List<String> lines =

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class WrongVariantsTest {
     private static final int MOST_SEEDS = 2_000;
+    private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
     private static final String ASKED_FOR = System.getProperty("flotilla.sim.variants", "");
 
     @RegisterExtension
@@ -56,8 +57,8 @@ class WrongVariantsTest {
     @ParameterizedTest
     @MethodSource("variants")
     void isCaught(WrongVariant wrong) throws IOException {
-        SimResult caught = LongStream.concat(
-                        LongStream.of(VariantSeeds.of(wrong)), LongStream.rangeClosed(1, MOST_SEEDS))
+        long stored = VariantSeeds.of(wrong);
+        SimResult caught = LongStream.concat(LongStream.of(stored), LongStream.range(FIRST, FIRST + MOST_SEEDS))
                 .distinct()
                 .filter(wrong::canShowIn)
                 .mapToObj(seed -> Simulation.run(wrong.options(seed), wrong.variant))
@@ -68,9 +69,16 @@ class WrongVariantsTest {
                 .findFirst()
                 .orElse(null);
 
-        assertThat(caught).as("%s in %d seeds", wrong, MOST_SEEDS).isNotNull();
+        assertThat(caught)
+                .withFailMessage(
+                        "None of %d seeds catches %s. Give it a scripted scenario, or search further:%n%s",
+                        MOST_SEEDS, wrong, VariantSeeds.command(wrong, FIRST + MOST_SEEDS))
+                .isNotNull();
         if (Boolean.getBoolean("flotilla.sim.write")) {
             VariantSeeds.store(wrong, caught.options().seed());
+        } else if (caught.options().seed() != stored) {
+            System.out.println("To skip this search next time: "
+                    + VariantSeeds.command(wrong, caught.options().seed()));
         }
         if (!ASKED_FOR.isEmpty()) {
             System.out.printf(
