@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a secured broker, through a plain HTTPS client. */
+@Tag("ci")
 class ConsoleLoginTest {
     private static final String ADMIN = "user=admin&password=secret";
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster of one broker loses its metadata, and nothing else. */
+@Tag("ci")
 class MetadataRecoveryTest extends CommandFixture {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path DATA = Path.of("/data");

@@ -23,9 +23,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code cluster health} and {@code partition explain} while three brokers run, but a connection or a clock is faulty. */
+@Tag("ci")
 class NetworkHealthTest extends CommandFixture {
     private static final List<Integer> IDS = List.of(1, 2, 3);
 

@@ -26,10 +26,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code cluster}, {@code broker} and {@code debug} commands against three brokers in this JVM. */
+@Tag("ci")
 class OperatorCommandsTest extends CommandFixture {
     private static final String SECRET = "hunter2-hunter2-hunter2-hunter2-hunter2";
 

@@ -21,11 +21,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends dead letters back with the command and the console. Each test has a group and a topic, which {@code @} stands for. */
+@Tag("ci")
 class RedriveTest {
     private static ConsoleFixture fixture;
     private static KafkaClient client;

@@ -13,10 +13,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports from a stand-in for a registry that holds schemas which Flotilla cannot take. */
+@Tag("ci")
 class SchemaImportTest {
     /** The responses for each subject's only version. */
     private final Map<String, String> versions = new ConcurrentHashMap<>(Map.of(

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands and the console's pages on one secured broker with the schema registry. */
+@Tag("ci")
 class SchemasTest {
     private static final String ITEM = "{\"name\": \"item\", \"type\": \"string\"}";
     private static final String COUNT = "{\"name\": \"count\", \"type\": \"int\"}";

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code --command-config}, {@code user}, {@code acl} and {@code quota} against a broker with three secured listeners. */
+@Tag("ci")
 class SecurityCommandsTest extends CommandFixture {
     private static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applies the manual's remedies for too few, crowded, stopped and replaced metadata voters. Brokers 1 and 4 share a rack. */
+@Tag("ci")
 class VoterRunbooksTest extends CommandFixture {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

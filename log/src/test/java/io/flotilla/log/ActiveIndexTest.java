@@ -22,11 +22,13 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The index of a long active segment takes little heap, and old records are still found with few reads. */
+@Tag("ci")
 class ActiveIndexTest {
     private static final int BATCHES = 3000;
     private static final int VALUE_BYTES = 1000;

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** No damage to one file lets a replica vote without what it acknowledged, and each part of the rule is needed for that. */
+@Tag("ci")
 class DamageSweepTest {
     private static final int FORMAT = FormatGate.REQUIRED_REDO_JOURNAL.since();
 

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sole replica loses no record with a file that it can derive, and only their own records with its oldest segments. */
+@Tag("ci")
 class DerivedFilesTest {
     private static final List<String> DERIVED =
             List.of(".index", ".timeindex", ".snapshot", ".aborted", "purge.marks", "partition.metadata");

@@ -22,6 +22,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,6 +87,7 @@ class TornWriteTest extends RecoveryFixture {
     }
 
     @Test
+    @Tag("ci")
     void aFlippedBitIsNeverATornWriteWhereverItIs() throws IOException {
         fixture.open();
         append(3);
@@ -112,6 +114,7 @@ class TornWriteTest extends RecoveryFixture {
 
     /** Sectors of zeros are what a power loss leaves where nothing was written; they may be what was written, too. */
     @Test
+    @Tag("ci")
     void aFlippedBitAmongRecordsOfZerosIsNoTornWriteAfterAPowerLoss() throws IOException {
         fixture.open();
         append(1);
@@ -136,6 +139,7 @@ class TornWriteTest extends RecoveryFixture {
 
     @ParameterizedTest
     @CsvSource({"2000, 1024", "2000, 0", "5000000, 1024", "5000000, 0"})
+    @Tag("ci")
     void aTornBatchThatLooksWholeButForItsSectorsIsCutAfterAPowerLossOnly(int bytes, long missing) throws IOException {
         fixture.open();
         for (int valueBytes : new int[] {2000, 2000, bytes}) {
@@ -193,6 +197,7 @@ class TornWriteTest extends RecoveryFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {2000, 5_000_000})
+    @Tag("ci")
     void aBatchInATornBatchsValueIsNoLaterBatch(int padding) throws IOException {
         fixture.open();
         ByteBuf inner = Batches.records(Compression.NONE, 50, 1).setLong(0, 1);
@@ -216,6 +221,7 @@ class TornWriteTest extends RecoveryFixture {
     /** Each lost sector of these values changes one bit or none. */
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "true, 65536"})
+    @Tag("ci")
     void aPowerLossAloneNeverNeedsAnOperator(boolean hasPeers, int redoBytes) throws IOException {
         fixture.config = LogConfig.DEFAULT;
         fixture.redoBytes = redoBytes;
@@ -291,6 +297,7 @@ class TornWriteTest extends RecoveryFixture {
     /** Before a batch of more than 4 MB is written, everything before it is synced, and before anything after it, that batch. */
     @ParameterizedTest
     @CsvSource({"0, 0", "512, 512", "512, 4096"})
+    @Tag("ci")
     void whatWasSyncedBeforeALargeBatchIsNeverTorn(long first, long second) throws IOException {
         fixture.config = new LogConfig(10 << 20, 1000, 100, 0, false, 60_000, 100, 300);
         fixture.open();

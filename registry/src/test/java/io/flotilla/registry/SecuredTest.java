@@ -34,10 +34,12 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker with SCRAM users, tokens and ACLs. */
+@Tag("ci")
 class SecuredTest {
     private static Cluster.Reply as(Cluster cluster, String login, String request, String body) {
         return cluster.send(0, request, body, "Authorization", basic(login));

@@ -28,11 +28,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Answers that a healthy server does not give, from a scripted one on loopback. */
+@Tag("ci")
 class S3ObjectStoreTest {
     private static final int PART_BYTES = 5 << 20;
     private static final Answer OK = new Answer(200, "");

@@ -166,7 +166,9 @@ final class CalmCluster {
     void runUntil(BooleanSupplier isSo) {
         long patience = world.now() + 30 * SimWorld.SECOND;
         while (!isSo.getAsBoolean()) {
-            assertThat(world.now()).isLessThan(patience);
+            if (world.now() >= patience) {
+                throw new AssertionError("the condition does not hold after 30 simulated seconds");
+            }
             world.step();
             if (world.failure() != null) {
                 throw world.failure();

@@ -28,12 +28,14 @@ import java.util.UUID;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole brokers whose metadata log is snapshotted and dropped. */
+@Tag("ci")
 class MetadataSnapshotsTest {
     private static final Path DATA = Path.of("/data");
     private static final Path LOG = DATA.resolve("__cluster_metadata-0");

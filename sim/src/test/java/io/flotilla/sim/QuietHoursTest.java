@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Hours with a record a minute: what is to expire does so in time and nothing else does, and a cluster with nothing the matter does the
  * same hour after hour.
  */
+@Tag("ci")
 class QuietHoursTest {
     private static final long MINUTE = 60 * SimWorld.SECOND;
     private static final int KEPT_MINUTES = 60;

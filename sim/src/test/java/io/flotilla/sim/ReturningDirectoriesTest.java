@@ -7,11 +7,13 @@ import io.flotilla.broker.replica.Replica;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both followers of a partition lose their log directories, and get them back with a restart. */
+@Tag("ci")
 class ReturningDirectoriesTest {
     @RegisterExtension
     static final Seeds QUIET = new Seeds();

@@ -17,29 +17,20 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.params.provider.Arguments;
 import org.slf4j.LoggerFactory;
 
 /** Which runs tests play, and quiet while they do: simulated brokers have much to log. */
-final class Seeds implements BeforeAllCallback, AfterAllCallback {
+final class Seeds implements BeforeAllCallback {
     private static final int SECONDS = 6;
     private static final int MIRROR_SECONDS = 5;
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.flotilla");
 
-    private Level before;
-
     @Override
     public void beforeAll(ExtensionContext context) {
-        before = LOG.getLevel();
         LOG.setLevel(Level.OFF);
-    }
-
-    @Override
-    public void afterAll(ExtensionContext context) {
-        LOG.setLevel(before);
     }
 
     /** Most clusters have three brokers; of every four seeds one has four or five. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SeedsTest {
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
     private static final long COUNT =
-            Long.getLong("flotilla.sim.seeds", Boolean.getBoolean("flotilla.full") ? 2000 : 10);
+            Long.getLong("flotilla.sim.seeds", Boolean.getBoolean("flotilla.full") ? 2000 : 4);
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
@@ -28,6 +29,13 @@ class SeedsTest {
     @Test
     void seedsPass() {
         Seeds.assertPass(FIRST, COUNT, Seeds::options);
+    }
+
+    @Test
+    @Tag("ci")
+    @DisabledIfSystemProperty(named = "flotilla.sim.seeds", matches = ".+")
+    void sixMoreSeedsPass() {
+        Seeds.assertPass(FIRST + COUNT, 6, Seeds::options);
     }
 
     @ParameterizedTest

@@ -6,12 +6,14 @@ import io.flotilla.sim.faults.Fault;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulator itself: a healthy cluster passes, and a seed is a run. */
+@Tag("ci")
 class SimulationTest {
     private static final SimOptions HEALTHY = new SimOptions(1, 3, Set.of(), 10, true);
 
@@ -19,16 +21,12 @@ class SimulationTest {
     static final Seeds QUIET = new Seeds();
 
     @Test
-    void aHealthyClusterPasses() {
-        SimResult result = Simulation.run(HEALTHY);
-        assertThat(result.failure()).as(String.join("\n", result.notes())).isNull();
-        assertThat(result.acknowledged()).isGreaterThan(100);
-        assertThat(result.committed()).isGreaterThan(2);
-    }
-
-    @Test
-    void theSameSeedGivesTheSameTrace() {
+    void aHealthyClusterPassesAndTheSameSeedGivesTheSameTrace() {
         SimResult first = Simulation.run(HEALTHY);
+        assertThat(first.failure()).as(String.join("\n", first.notes())).isNull();
+        assertThat(first.acknowledged()).isGreaterThan(100);
+        assertThat(first.committed()).isGreaterThan(2);
+
         SimResult second = Simulation.run(HEALTHY);
         SimResult other = Simulation.run(HEALTHY.withSeed(2));
         assertThat(second.hash()).isEqualTo(first.hash());

@@ -10,6 +10,7 @@ import io.flotilla.wire.message.DeleteTopicsResponse;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class WindowsDisksTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("ci")
     void randomRunsPass(long seed) {
         SimResult result = Simulation.run(Seeds.options(seed), Variant.WINDOWS);
 

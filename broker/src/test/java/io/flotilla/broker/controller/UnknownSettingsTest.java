@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ class UnknownSettingsTest {
     @ParameterizedTest
     @ValueSource(bytes = {ConfigResource.TOPIC, ConfigResource.GROUP, ConfigResource.BROKER})
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("ci")
     void aNameTooLongToMatchIsNotCompared(byte type) {
         String padding = "x".repeat(2_000_000);
 

@@ -11,6 +11,7 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +76,7 @@ class ScrubberTest extends RecoveryFixture {
     }
 
     @Test
+    @Tag("ci")
     void aPassContinuesAfterARestart() {
         for (int i = 0; i < 900; i++) {
             cluster.produce(cluster.awaitLeader(), Batches.of("x".repeat(12_000)));

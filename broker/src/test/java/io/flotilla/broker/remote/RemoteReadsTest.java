@@ -25,11 +25,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Read-ahead, shared downloads and the limits on memory and connections. Each batch has one record and is a chunk of its own. */
+@Tag("ci")
 class RemoteReadsTest {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int BLOCK_BYTES = 256 << 10;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.cli.CommandFixture;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -15,47 +16,52 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code apply} and {@code export} against one broker with an authorizer. Each test keeps to names with its own prefix. */
+/**
+ * {@code apply} and {@code export} against one broker with an authorizer. Each test has its own broker, because the leak check
+ * would wait seconds for a running one to release its buffers.
+ */
 class ApplyTest extends CommandFixture {
     private static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
 
     @TempDir
-    static Path dir;
+    Path dir;
 
-    private static Broker broker;
-    private static String address;
+    private Broker broker;
+    private String address;
 
-    @BeforeAll
-    static void startBroker() throws Exception {
+    @BeforeEach
+    void startBroker() throws Exception {
         address = freeAddress();
-        broker = Broker.start(BrokerConfig.of(Map.of(
-                "node.id",
-                "1",
-                "log.dirs",
-                dir.resolve("data").toString(),
-                "metrics.listener",
-                freeAddress(),
-                "listeners",
-                "SASL_PLAINTEXT://" + address,
-                "sasl.enabled.mechanisms",
-                "PLAIN",
-                "listener.name.sasl_plaintext.plain.sasl.jaas.config",
-                MODULE + "user_admin=\"secret\" user_ops=\"secret\" user_team=\"secret\";",
-                "authorizer.class.name",
-                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "super.users",
-                "User:admin")));
+        broker = Broker.start(
+                BrokerConfig.of(Map.of(
+                        "node.id",
+                        "1",
+                        "log.dirs",
+                        "/data",
+                        "metrics.listener",
+                        freeAddress(),
+                        "listeners",
+                        "SASL_PLAINTEXT://" + address,
+                        "sasl.enabled.mechanisms",
+                        "PLAIN",
+                        "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                        MODULE + "user_admin=\"secret\" user_ops=\"secret\" user_team=\"secret\";",
+                        "authorizer.class.name",
+                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "super.users",
+                        "User:admin")),
+                new MemoryFileSystem());
         broker.ready().get(60, TimeUnit.SECONDS);
     }
 
-    @AfterAll
-    static void stopBroker() {
+    @AfterEach
+    void stopBroker() {
         broker.shutdown();
     }
 
@@ -249,7 +255,7 @@ class ApplyTest extends CommandFixture {
         return flotilla((command.strip() + " -b " + address + " --command-config " + login).split(" ", -1));
     }
 
-    private static Path write(String name, String text) {
+    private Path write(String name, String text) {
         try {
             return Files.writeString(dir.resolve(name), text);
         } catch (IOException e) {

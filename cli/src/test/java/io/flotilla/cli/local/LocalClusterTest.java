@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes that stand in for brokers, started and stopped as the real ones are. */
+@Tag("ci")
 class LocalClusterTest {
     private static final long TIMEOUT_MS = 20_000;
 

@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A console in a cluster of two brokers, and browsers at several loopback addresses, which only Linux has by default. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs loopback addresses other than 127.0.0.1")
+@Tag("ci")
 class ConsoleAddressTest extends CommandFixture {
     private static final String ALLOWED = "127.0.0.2";
     private static final String DENIED = "127.0.0.5";

@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +149,7 @@ class ProducerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("ci")
     void writesEachRecordOnceAndInOrderWhateverFails(int seed) {
         Random random = new Random(seed);
         faults = request -> random.nextInt(5) > 0 ? Fault.NONE : Fault.values()[1 + random.nextInt(4)];

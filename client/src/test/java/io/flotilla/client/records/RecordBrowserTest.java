@@ -38,10 +38,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("ci")
 class RecordBrowserTest {
     private static final List<Integer> PARTITIONS = List.of(0, 1, 2);
     private static final long AMPLE_BYTES = 64 << 20;

@@ -26,11 +26,13 @@ import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.Table;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Committers, Iceberg's client and other writers against a catalog that commits atomically. */
+@Tag("ci")
 final class CommitRacesTest {
     private static final String TABLE = "lake.orders";
 

@@ -51,6 +51,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever works between two of Kafka's {@code SslFactory} works in each of Flotilla's roles, and proves the same identity. */
+@Tag("ci")
 final class TlsKeysTest {
     private static final String KEYS = "ssl.keystore.location";
     private static final String KEYS_TYPE = "ssl.keystore.type";

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +143,7 @@ class JsonSchemaTest {
     }
 
     @Test
+    @Tag("ci")
     void workIsBounded() throws Exception {
         assertThat(fits(parse("{'pattern':'^(.*a){20}$'}"), "'" + "a".repeat(60) + "!'"))
                 .isFalse();
@@ -200,6 +202,7 @@ class JsonSchemaTest {
     }
 
     @Test
+    @Tag("ci")
     void compatibleReadersAcceptWhatWritersDo() throws Exception {
         Random random = new Random(1);
         List<String> values = new ArrayList<>();

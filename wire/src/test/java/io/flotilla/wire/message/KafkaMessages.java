@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -22,6 +24,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Kafka's own generated classes, filled by their setters, whose names are those of the fields. */
 final class KafkaMessages {
+    private static final Map<String, Class<?>> CLASSES = new ConcurrentHashMap<>();
+
     private KafkaMessages() {}
 
     /** Kafka's counterpart of a message of ours: the fields that {@code version} has, by name; defaults for the others. */
@@ -48,6 +52,10 @@ final class KafkaMessages {
     }
 
     private static Class<?> kafkaClass(Definition definition) {
+        return CLASSES.computeIfAbsent(definition.name(), name -> findClass(definition));
+    }
+
+    private static Class<?> findClass(Definition definition) {
         for (String name : List.of(
                 "org.apache.kafka.common.message." + definition.name() + "Data",
                 "org.apache.kafka.common.message." + definition.name(),

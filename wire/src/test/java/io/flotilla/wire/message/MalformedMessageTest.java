@@ -2,6 +2,7 @@ package io.flotilla.wire.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.sun.management.ThreadMXBean;
 import io.flotilla.wire.message.RandomMessages.Versioned;
@@ -11,18 +12,25 @@ import io.netty.buffer.Unpooled;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.Random;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bytes that are not what they claim: refused with one exception, and without allocating what they ask for. */
+/**
+ * Bytes that are not what they claim: refused with one exception, and without allocating what they ask for. Each test has its own thread,
+ * because most of the time would otherwise go to copying JUnit's deep stack into exceptions.
+ */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MalformedMessageTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static final Pattern SEVERAL_WORDS = Pattern.compile(".+ .+");
     /** What an honest message may cost per byte on the heap, and what an exception with its stack trace may cost. */
     private static final long HEAP_PER_BYTE = 256;
 
-    private static final long HEAP_PER_READ = 64 << 10;
+    private static final long HEAP_PER_READ = 48 << 10;
 
     /** The default suite leaves out the versions between a message's lowest and highest. */
     static Stream<Versioned> all() {
@@ -38,10 +46,9 @@ class MalformedMessageTest {
         byte[] bytes = MessageBytesTest.bytes(message.random(3), message.version());
 
         for (int length = 0; length < bytes.length; length++) {
-            ByteBuf truncated = Unpooled.wrappedBuffer(bytes, 0, length);
-            assertThatThrownBy(() -> message.read(truncated))
-                    .as("%d of %d bytes", length, bytes.length)
-                    .isInstanceOf(MalformedMessageException.class);
+            if (!isRefused(message, Unpooled.wrappedBuffer(bytes, 0, length))) {
+                fail("read %d of %d bytes", length, bytes.length);
+            }
         }
     }
 
@@ -72,20 +79,30 @@ class MalformedMessageTest {
     }
 
     private static void readOrRefuse(Versioned message, byte[] bytes) {
-        tryRead(message, bytes); // once without counting: the first time loads classes
-        long before = THREADS.getCurrentThreadAllocatedBytes();
-        tryRead(message, bytes);
-        long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
-        assertThat(allocated)
-                .as(() -> "heap for " + ByteBufUtil.hexDump(bytes))
-                .isLessThan(HEAP_PER_READ + HEAP_PER_BYTE * bytes.length);
+        long limit = HEAP_PER_READ + HEAP_PER_BYTE * bytes.length;
+        if (heapToRead(message, bytes) >= limit) {
+            // The first read may have loaded classes.
+            assertThat(heapToRead(message, bytes))
+                    .as("heap for " + ByteBufUtil.hexDump(bytes))
+                    .isLessThan(limit);
+        }
     }
 
-    private static void tryRead(Versioned message, byte[] bytes) {
+    private static long heapToRead(Versioned message, byte[] bytes) {
+        long before = THREADS.getCurrentThreadAllocatedBytes();
+        isRefused(message, Unpooled.wrappedBuffer(bytes));
+        return THREADS.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    private static boolean isRefused(Versioned message, ByteBuf bytes) {
         try {
-            message.read(Unpooled.wrappedBuffer(bytes));
+            message.read(bytes);
+            return false;
         } catch (MalformedMessageException e) {
-            assertThat(e).hasMessageMatching(".+ .+");
+            if (!SEVERAL_WORDS.matcher(e.getMessage()).matches()) {
+                fail("the refusal gives no reason", e);
+            }
+            return true;
         }
     }
 

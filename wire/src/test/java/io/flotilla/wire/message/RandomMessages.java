@@ -9,7 +9,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.InvocationTargetException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,11 +21,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Fills generated messages, driven by their definitions, with contents that depend on a seed only. */
 final class RandomMessages {
-    private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz-._0123456789äßΩ漢😀";
+    private static final int[] LETTERS =
+            "abcdefghijklmnopqrstuvwxyz-._0123456789äßΩ漢😀".codePoints().toArray();
+    private static final Map<String, List<Definition>> DEFINITIONS = new ConcurrentHashMap<>();
+    private static final Map<String, MethodHandle> READERS = new ConcurrentHashMap<>();
+    private static final Map<Class<?>, Shape> SHAPES = new ConcurrentHashMap<>();
 
     private final Definition definition;
     private final int version;
@@ -39,14 +46,14 @@ final class RandomMessages {
     /** Every message that Kafka has too, those of its tests included, in every version. */
     static Stream<Versioned> kafkas() {
         return Stream.of("src/main/schema/kafka", "src/test/schema/kafka")
-                .flatMap(directory -> definitions(directory).stream())
+                .flatMap(directory -> DEFINITIONS.computeIfAbsent(directory, RandomMessages::definitions).stream())
                 .flatMap(RandomMessages::versions);
     }
 
     /** Every message in every version. */
     static Stream<Versioned> all() {
         return Stream.of("src/main/schema", "src/test/schema")
-                .flatMap(directory -> definitions(directory).stream())
+                .flatMap(directory -> DEFINITIONS.computeIfAbsent(directory, RandomMessages::definitions).stream())
                 .flatMap(RandomMessages::versions);
     }
 
@@ -87,14 +94,19 @@ final class RandomMessages {
     /** Calls the generated {@code read}. */
     static Message read(Definition definition, ByteBuf in, short version) {
         try {
-            return (Message) javaClass(definition, definition.root())
-                    .getMethod("read", ByteBuf.class, short.class)
-                    .invoke(null, in, version);
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw new AssertionError(e.getCause());
+            return (Message) READERS.computeIfAbsent(definition.name(), name -> reader(definition))
+                    .invoke(in, version);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static MethodHandle reader(Definition definition) {
+        try {
+            return MethodHandles.lookup()
+                    .unreflect(javaClass(definition, definition.root()).getMethod("read", ByteBuf.class, short.class));
         } catch (ReflectiveOperationException e) {
             throw new AssertionError(e);
         }
@@ -103,22 +115,31 @@ final class RandomMessages {
     /** A record of {@code struct} with the given values, and defaults for all other components. */
     static Record build(Definition definition, Struct struct, Map<String, Object> values) {
         try {
-            Class<?> type = javaClass(definition, struct);
-            Object builder = type.getMethod("builder").invoke(null);
-            Object defaults = builder.getClass().getMethod("build").invoke(builder);
-            RecordComponent[] components = type.getRecordComponents();
-            Object[] arguments = new Object[components.length];
-            for (int i = 0; i < components.length; i++) {
-                String name = components[i].getName();
-                arguments[i] = values.containsKey(name)
-                        ? values.get(name)
-                        : components[i].getAccessor().invoke(defaults);
-            }
-            Class<?>[] types =
-                    Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
-            return (Record) type.getDeclaredConstructor(types).newInstance(arguments);
+            Shape shape = SHAPES.computeIfAbsent(javaClass(definition, struct), Shape::of);
+            Map<String, Object> arguments = new LinkedHashMap<>(shape.defaults());
+            arguments.replaceAll(values::getOrDefault);
+            return (Record) shape.constructor().newInstance(arguments.values().toArray());
         } catch (ReflectiveOperationException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    /** A record's constructor, and the default of each of its arguments in order. */
+    private record Shape(Constructor<?> constructor, Map<String, Object> defaults) {
+        static Shape of(Class<?> type) {
+            try {
+                Object empty = get(type.getMethod("builder").invoke(null), "build");
+                RecordComponent[] components = type.getRecordComponents();
+                Map<String, Object> defaults = new LinkedHashMap<>();
+                for (RecordComponent component : components) {
+                    defaults.put(component.getName(), component.getAccessor().invoke(empty));
+                }
+                Class<?>[] types =
+                        Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+                return new Shape(type.getDeclaredConstructor(types), defaults);
+            } catch (ReflectiveOperationException e) {
+                throw new AssertionError(e);
+            }
         }
     }
 
@@ -183,10 +204,9 @@ final class RandomMessages {
     }
 
     private String string() {
-        int[] letters = ALPHABET.codePoints().toArray();
         StringBuilder text = new StringBuilder();
         for (int i = length(); i > 0; i--) {
-            text.appendCodePoint(letters[random.nextInt(letters.length)]);
+            text.appendCodePoint(LETTERS[random.nextInt(LETTERS.length)]);
         }
         return text.toString();
     }

@@ -17,6 +17,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Random;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -62,6 +63,7 @@ class CompressionTest {
 
     @ParameterizedTest
     @EnumSource(value = Compression.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("ci")
     void aBombGoesOffAtTheLimit(Compression compression) {
         ByteBuf bomb = compress(compression, new byte[64 * MIB]);
         assertThat(bomb.readableBytes()).isLessThan(4 * MIB);
@@ -75,6 +77,7 @@ class CompressionTest {
 
     @ParameterizedTest
     @EnumSource(value = Compression.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("ci")
     void damageIsAFaultAndNothingElse(Compression compression) {
         byte[] plain = someBytes(3000);
         byte[] compressed = bytes(compress(compression, plain));
@@ -134,6 +137,7 @@ class CompressionTest {
     }
 
     @Test
+    @Tag("ci")
     void readsZstdOfTheHighestLevel() throws IOException {
         byte[] plain = someBytes(200_000);
         ByteBuf compressed = Unpooled.buffer();

@@ -30,6 +30,7 @@ class PlannerTest {
     private static final int SEEDS = Integer.getInteger("flotilla.planner.seeds", 500);
 
     @Test
+    @Tag("ci")
     void aSecondPlanHasNoMoves() {
         for (long seed = 0; seed < SEEDS; seed++) {
             assertThat(plan(balanced(Clusters.random(seed))).moves())
@@ -39,6 +40,7 @@ class PlannerTest {
     }
 
     @Test
+    @Tag("ci")
     void convergesWhenOnlyAFewMovesOfEachPlanAreCarriedOut() {
         for (long seed = 0; seed < SEEDS / 5; seed++) {
             ClusterLoad cluster = Clusters.random(seed);
@@ -76,6 +78,7 @@ class PlannerTest {
     }
 
     @Test
+    @Tag("ci")
     void partitionsEndInAsManyRacksAsThereAre() {
         for (long seed = 0; seed < SEEDS; seed++) {
             ClusterLoad random = Clusters.random(seed);
