@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * was acknowledged may be missing, doubled or out of order, a group at work must read everything, and the replicas must be
  * equal afterwards. How long acknowledgements stayed away is printed; only the insane fails, for machines differ.
  */
+@Tag("ci")
 final class FailoverTest {
     private static final int PARTITIONS = 12;
     private static final int PER_SECOND = 600;

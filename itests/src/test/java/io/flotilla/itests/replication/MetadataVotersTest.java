@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who votes on the metadata of a cluster of four real brokers, of which three begin with a vote. */
+@Tag("ci")
 final class MetadataVotersTest {
     private static ProcessCluster cluster;
     private static Clients clients;
