@@ -27,7 +27,6 @@
     <dependency><groupId>io.flotilla</groupId><artifactId>client</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.flotilla</groupId><artifactId>registry</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
