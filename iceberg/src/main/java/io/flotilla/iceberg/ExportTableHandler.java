@@ -21,11 +21,6 @@ record ExportTableHandler(Function<ExportTableRequest, CompletableFuture<ExportT
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public Access<ExportTableRequest, ExportTableResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
     }

@@ -69,11 +69,6 @@ public final class AddressTickets implements Handler<SetClientAddressRequest, Se
         return ApiKey.SET_CLIENT_ADDRESS;
     }
 
-    @Override
-    public boolean advertised() {
-        return false;
-    }
-
     /** Only peers reach this handler; not even a super user can. */
     @Override
     public Access<SetClientAddressRequest, SetClientAddressResponse> access() {

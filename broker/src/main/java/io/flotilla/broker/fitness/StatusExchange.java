@@ -151,11 +151,6 @@ public final class StatusExchange implements Handler<BrokerStatusRequest, Broker
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public Access<BrokerStatusRequest, BrokerStatusResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
     }

@@ -37,11 +37,6 @@ public final class DescribeQueueHandler implements Handler<DescribeQueueRequest,
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -45,11 +45,6 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public CompletableFuture<MeasureLagResponse> handle(RequestContext context, MeasureLagRequest request) {
         return Futures.gather(request.positions(), this::measure)
                 .thenApply(lags -> MeasureLagResponse.builder().lags(lags).build());

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * {@link io.flotilla.raft.core.RaftCore#foundAnew}. The answer comes once the replica leads.
  */
 public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, ForceReplicaResponse> {
-    private static final Logger LOG = LoggerFactory.getLogger(ForceReplicaHandler.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.api.internal.ForceReplicaHandler");
     private static final long LOOK_MS = 20;
     private static final int LOOKS = 500;
     private static final long PATIENCE_NANOS = 10_000_000_000L;
@@ -68,11 +68,6 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     @Override
     public ApiKey api() {
         return ApiKey.FORCE_REPLICA;
-    }
-
-    @Override
-    public boolean advertised() {
-        return false;
     }
 
     @Override

@@ -30,11 +30,6 @@ public final class RangeChecksumHandler implements Handler<RangeChecksumRequest,
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

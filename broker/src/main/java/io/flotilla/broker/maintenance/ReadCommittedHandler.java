@@ -37,11 +37,6 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public CompletableFuture<ReadCommittedResponse> handle(RequestContext context, ReadCommittedRequest request) {
         PartitionId id = new PartitionId(request.topicId(), request.partition());
         int maxBytes = Math.min(request.maxBytes(), MOST_BYTES);

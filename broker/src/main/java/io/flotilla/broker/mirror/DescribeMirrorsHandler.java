@@ -46,11 +46,6 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

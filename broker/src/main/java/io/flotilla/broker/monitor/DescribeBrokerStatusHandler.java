@@ -60,11 +60,6 @@ public final class DescribeBrokerStatusHandler
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

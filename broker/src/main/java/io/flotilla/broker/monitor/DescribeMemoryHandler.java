@@ -26,11 +26,6 @@ public final class DescribeMemoryHandler implements Handler<DescribeMemoryReques
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

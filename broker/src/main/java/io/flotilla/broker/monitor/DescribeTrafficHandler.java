@@ -33,11 +33,6 @@ public final class DescribeTrafficHandler implements Handler<DescribeTrafficRequ
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -36,11 +36,6 @@ final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
         return ApiKey.FORWARD;
     }
 
-    @Override
-    public boolean advertised() {
-        return false;
-    }
-
     /** Only peers reach this handler, so it can believe the principal and groups that they name. */
     @Override
     public Access<ForwardRequest, ForwardResponse> access() {

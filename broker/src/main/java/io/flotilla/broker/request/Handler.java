@@ -30,7 +30,7 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
 
     /** Whether ApiVersions lists it; private messages between brokers are not listed. */
     default boolean advertised() {
-        return true;
+        return !api().isPrivate();
     }
 
     /** Whether Flotilla's own commands may ask it on a client's connection, although it is a private message. */

@@ -25,11 +25,6 @@ public final class DescribeTablesHandler implements Handler<DescribeTablesReques
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -41,11 +41,6 @@ public final class DescribeClientMetricsHandler
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -32,11 +32,6 @@ public final class DescribeClientsHandler implements Handler<DescribeClientsRequ
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

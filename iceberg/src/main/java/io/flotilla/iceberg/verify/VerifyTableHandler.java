@@ -38,11 +38,6 @@ public final class VerifyTableHandler implements Handler<VerifyTableRequest, Ver
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -50,11 +50,6 @@ public abstract class MetadataLeaderHandler<Q extends ApiMessage, R extends ApiM
     }
 
     @Override
-    public final boolean advertised() {
-        return !api.isPrivate();
-    }
-
-    @Override
     public CompletableFuture<R> handle(RequestContext context, Q request) {
         return leader.run(controller -> command.apply(controller, context, request));
     }

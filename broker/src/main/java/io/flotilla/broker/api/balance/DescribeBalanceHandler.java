@@ -26,11 +26,6 @@ public final class DescribeBalanceHandler implements Handler<DescribeBalanceRequ
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -28,11 +28,6 @@ public final class RebalanceHandler implements Handler<RebalanceRequest, Rebalan
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -32,11 +32,6 @@ public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRe
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public Access<CopyGroupOffsetsRequest, CopyGroupOffsetsResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
     }

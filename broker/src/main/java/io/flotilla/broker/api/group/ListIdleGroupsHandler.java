@@ -34,11 +34,6 @@ public final class ListIdleGroupsHandler implements Handler<ListIdleGroupsReques
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -72,11 +72,6 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

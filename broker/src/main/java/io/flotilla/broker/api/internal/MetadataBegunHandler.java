@@ -26,11 +26,6 @@ public final class MetadataBegunHandler implements Handler<MetadataBegunRequest,
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public CompletableFuture<MetadataBegunResponse> handle(RequestContext context, MetadataBegunRequest request) {
         return begun.get().thenApply(known -> new MetadataBegunResponse(ErrorCode.NONE.code(), known));
     }

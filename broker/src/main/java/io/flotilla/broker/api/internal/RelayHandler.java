@@ -36,11 +36,6 @@ public final class RelayHandler implements Handler<RelayRequest, RelayResponse> 
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public Access<RelayRequest, RelayResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
     }

@@ -61,11 +61,6 @@ public final class TransferLeaderHandler
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public CompletableFuture<TransferLeaderResponse> handle(RequestContext context, TransferLeaderRequest request) {
         PartitionId partition = new PartitionId(request.topicId(), request.partition());
         return request.probe()

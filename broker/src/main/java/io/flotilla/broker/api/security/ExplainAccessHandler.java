@@ -47,11 +47,6 @@ public final class ExplainAccessHandler implements Handler<ExplainAccessRequest,
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

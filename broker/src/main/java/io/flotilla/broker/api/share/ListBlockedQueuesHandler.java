@@ -34,11 +34,6 @@ public final class ListBlockedQueuesHandler implements Handler<ListBlockedQueues
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

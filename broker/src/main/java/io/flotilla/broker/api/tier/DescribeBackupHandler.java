@@ -57,11 +57,6 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

@@ -35,11 +35,6 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

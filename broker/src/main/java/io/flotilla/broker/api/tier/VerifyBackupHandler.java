@@ -56,11 +56,6 @@ public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, V
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

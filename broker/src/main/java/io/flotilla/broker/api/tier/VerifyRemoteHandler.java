@@ -38,11 +38,6 @@ public final class VerifyRemoteHandler implements Handler<VerifyRemoteRequest, V
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

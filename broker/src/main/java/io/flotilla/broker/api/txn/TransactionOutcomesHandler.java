@@ -29,11 +29,6 @@ public final class TransactionOutcomesHandler
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public CompletableFuture<TransactionOutcomesResponse> handle(
             RequestContext context, TransactionOutcomesRequest request) {
         return coordinators

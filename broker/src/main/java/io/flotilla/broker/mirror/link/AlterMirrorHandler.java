@@ -42,11 +42,6 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }

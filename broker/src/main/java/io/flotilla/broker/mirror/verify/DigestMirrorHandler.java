@@ -45,11 +45,6 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
     }
 
     @Override
-    public boolean advertised() {
-        return false;
-    }
-
-    @Override
     public boolean forCommands() {
         return true;
     }
