@@ -91,6 +91,16 @@ class ConsoleHttpTest {
         assertThat(visitor.get(trimmed).body()).contains("Deleted the records of 1 offset.");
         assertThat(visitor.get(trimmed).body()).as("a reload").doesNotContain("Deleted the records");
 
+        visitor.submit("/topics/orders/records", "value=two");
+        long producedMs = System.currentTimeMillis();
+        String shorter = "name=retention.ms&value=1";
+        Await.until("the record is older than 1 ms", () -> System.currentTimeMillis() > producedMs + 1);
+        assertThat(visitor.submit("/topics/orders/settings", shorter).body()).contains("deletes about 1 of 1 records");
+        assertThat(fixture.broker().image().topic("orders").configs()).doesNotContainKey("retention.ms");
+        assertThat(visitor.submit("/topics/orders/settings", shorter + "&confirm=orders")
+                        .statusCode())
+                .isEqualTo(303);
+
         visitor.submit("/topics/orders/partitions", "total=2");
         awaitPage("/topics/orders", "Partition 1");
         assertThat(visitor.get("/topics?q=ORD&sort=-size").body()).contains("/topics/orders");

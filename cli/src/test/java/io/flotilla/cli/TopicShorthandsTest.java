@@ -8,6 +8,8 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,39 @@ class TopicShorthandsTest {
         output("topic delete --regex a-.* --yes");
         assertThat(output("topic list").lines()).contains("xa-3").doesNotContain("a-1", "a-2");
         assertThat(run("", "topic delete --regex a-.* --yes")).isEqualTo(1);
+    }
+
+    @Test
+    void aScriptLearnsWhatAShorterRetentionDeletesAndIsNotAsked() {
+        output("cluster config set log.cleanup.paused=true");
+        output("topic create aged -c retention.ms=-1");
+        String records = Stream.of(9, 8, 2, 0)
+                .map(days -> "{\"value\":\"v\",\"timestamp\":%d}\n"
+                        .formatted(System.currentTimeMillis() - days * 86_400_000L))
+                .collect(Collectors.joining());
+        assertThat(run(records, "produce aged --json")).as(this::err).isZero();
+
+        output("topic alter aged -c retention.ms=30d -c retention.bytes=1GiB");
+        assertThat(err()).isEmpty();
+        output("topic alter aged --delete-config retention.ms");
+        assertThat(err()).contains("deletes about 2 of 4 records");
+        output("topic alter aged -c retention.ms=1d -c cleanup.policy=compact");
+        assertThat(err()).isEmpty();
+        output("topic alter aged --delete-config cleanup.policy");
+        assertThat(err()).contains("deletes about 3 of 4 records");
+        output("topic alter aged -c retention.bytes=0");
+        assertThat(err()).contains("deletes about 4 of 4 records");
+    }
+
+    @Test
+    void theDefaultProtectionIsShownAndCanBeReset() {
+        output("cluster config set default.deletion.protection=true");
+        output("topic create guarded");
+        output("cluster config unset default.deletion.protection");
+        assertThat(output("topic describe guarded --json")).contains("deletion.protection");
+        assertThat(output("export --scope guarded")).contains("deletion.protection: true");
+        output("topic alter guarded --delete-config deletion.protection");
+        output("topic delete guarded");
     }
 
     @Test

@@ -13,6 +13,7 @@ public final class Fuzz {
     /** By name, because Jazzer instruments only the classes that load after it has started. */
     private static final Map<String, String> TARGETS = Map.ofEntries(
             Map.entry("requests", "io.flotilla.fuzz.RequestFuzzer"),
+            Map.entry("topic-rules", "io.flotilla.fuzz.TopicRulesFuzzer"),
             Map.entry("generations", "io.flotilla.fuzz.GenerationFuzzer"),
             Map.entry("saved-state", "io.flotilla.broker.clusterbackup.SavedStateFuzzer"),
             Map.entry("log-files", "io.flotilla.fuzz.LogFileFuzzer"),

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.clusterbackup.StatePart.Settings;
 import io.flotilla.broker.config.listeners.SaslProperties;
+import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
@@ -23,13 +24,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Adds another cluster's saved state to this one, on the metadata leader. Made for one request. */
 public final class StateRestore {
+    private static final String TOPIC_RULES = LogProperties.TOPIC_RULES.name();
+
     private final SavedCluster saved;
     private final long offsetsSavedMs;
     private final List<String> leftOut;
     private final Set<String> problems = new LinkedHashSet<>();
     private final List<StatePart<?>> beforeTopics;
 
-    /** A group's settings may name a topic, and a quota could slow the creation of topics. */
+    /** A group's settings may name a topic, a quota could slow the creation of topics, and a rule could refuse one. */
     private final List<StatePart<?>> afterTopics;
 
     /**
@@ -57,10 +60,18 @@ public final class StateRestore {
                 StatePart.users(image.scramUsers()),
                 StatePart.acls(image.acls()),
                 StatePart.settings("cluster settings", clusterSettings(image, current)));
-        this.afterTopics = List.of(
+        this.afterTopics = new ArrayList<>(List.of(
                 StatePart.settings("group settings", settings(image, ConfigResource.GROUP)),
                 StatePart.settings("metrics subscriptions", settings(image, ConfigResource.CLIENT_METRICS)),
-                StatePart.quotas(image.quotas()));
+                StatePart.quotas(image.quotas())));
+        String rules = image.clusterConfigs().get(TOPIC_RULES);
+        if (rules != null) {
+            afterTopics.add(StatePart.settings("lists of topic rules", List.of(clusterSetting(TOPIC_RULES, rules))));
+        }
+    }
+
+    private static Settings clusterSetting(String name, String value) {
+        return new Settings(new ConfigResource(ConfigResource.BROKER, ""), Map.of(name, value));
     }
 
     private List<Settings> clusterSettings(MetadataImage image, MetadataImage current) {
@@ -74,8 +85,8 @@ public final class StateRestore {
             if (deletes && hasOwnTopics && !current.clusterConfigs().containsKey(name)) {
                 leftOut.add("the cluster setting %s=%s, because it could delete records of this cluster's own topics"
                         .formatted(name, value));
-            } else {
-                settings.add(new Settings(new ConfigResource(ConfigResource.BROKER, ""), Map.of(name, value)));
+            } else if (!name.equals(TOPIC_RULES)) {
+                settings.add(clusterSetting(name, value));
             }
         });
         return settings;

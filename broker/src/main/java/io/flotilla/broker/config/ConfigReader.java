@@ -7,9 +7,12 @@ import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.listeners.Listeners;
 import io.flotilla.broker.config.listeners.NameCollisions;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
+import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.config.properties.ReplicationProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
 import io.flotilla.broker.config.read.IgnoredSettings;
 import io.flotilla.broker.config.read.Property;
@@ -92,6 +95,7 @@ public final class ConfigReader {
         refuseIfAnyProblem();
         Optional<Listeners> listeners = ListenerResolver.resolve(draft);
         MirrorLinkProperties.check(draft);
+        checkClusterSettings();
         DependentLimits.reconcile(draft);
         ReplicationProperties.deriveDefaultFactor(draft);
         refuseIfAnyProblem();
@@ -99,6 +103,19 @@ public final class ConfigReader {
         draft.entries.forEach((name, entry) -> texts.put(name, entry.value().trim()));
         return new BrokerConfig(
                 texts, draft.derived, draft.values, listeners.orElseThrow(), warning(listeners.orElseThrow()));
+    }
+
+    private void checkClusterSettings() {
+        if (draft.isSet(LogProperties.TOPIC_RULES)
+                && !draft.get(LogProperties.TOPIC_RULES).equals(LogProperties.TOPIC_RULES.defaultText())) {
+            draft.problem(LogProperties.TOPIC_RULES, "applies to the whole cluster; set it with `flotilla apply`");
+        }
+        // Only a warning, because released brokers start with such a file.
+        if (draft.get(UploadProperties.BACKUP) && !draft.get(RemoteStorageProperties.ENABLE)) {
+            ignored.add(
+                    UploadProperties.BACKUP.name(),
+                    "nothing is backed up until you set remote.log.storage.system.enable=true and remote.storage.url");
+        }
     }
 
     private Optional<String> warning(Listeners listeners) {

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
+import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.StateMachine;
 import io.flotilla.broker.coordinator.Timers;
@@ -255,7 +256,7 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<AlterPartitionReassignmentsResponse> alterReassignments(AlterPartitionReassignmentsRequest request) {
-        return new Reassignments(state, EvenFactorPolicy.of(config)).alter(request);
+        return new Reassignments(state, EvenFactorPolicy.of(config), TopicPolicy.of(state)).alter(request);
     }
 
     public Outcome<ListPartitionReassignmentsResponse> listReassignments(ListPartitionReassignmentsRequest request) {
@@ -273,7 +274,7 @@ public final class ClusterController implements StateMachine {
 
     /** Also checks the rights that depend on what changes. */
     public Outcome<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request, Permissions sender) {
-        return new ConfigChanges(state, layers(), sender).replace(request);
+        return new ConfigChanges(state, layers(), sender, TopicPolicy.of(state)).replace(request);
     }
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(IncrementalAlterConfigsRequest request) {
@@ -282,7 +283,7 @@ public final class ClusterController implements StateMachine {
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(
             IncrementalAlterConfigsRequest request, Permissions sender) {
-        return new ConfigChanges(state, layers(), sender).change(request);
+        return new ConfigChanges(state, layers(), sender, TopicPolicy.of(state)).change(request);
     }
 
     /** Changes SCRAM credentials; {@code newKey} is secret random bytes, for a cluster that gets its first user. */

@@ -10,10 +10,12 @@ import io.flotilla.broker.controller.rules.ConfigRules;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.controller.rules.NewSettings;
+import io.flotilla.broker.controller.rules.OmittedSettings;
 import io.flotilla.broker.controller.rules.ProtectionRules;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.controller.rules.SubscriptionRules;
 import io.flotilla.broker.controller.rules.TieringRules;
+import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.controller.rules.ValidationRules;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
@@ -26,6 +28,7 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.ExplicitReset;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
 import io.flotilla.wire.message.ClusterConfigRecord;
@@ -33,6 +36,7 @@ import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -60,11 +64,13 @@ final class ConfigChanges {
     private final MetadataState state;
     private final ConfigLayers layers;
     private final Permissions sender;
+    private final TopicPolicy policy;
     private final ConfigRules rules = new ConfigRules();
     private final SubscriptionRules subscriptions;
     private final List<MachineRecord> records = new ArrayList<>();
 
-    ConfigChanges(MetadataState state, ConfigLayers layers, Permissions sender) {
+    ConfigChanges(MetadataState state, ConfigLayers layers, Permissions sender, TopicPolicy policy) {
+        this.policy = policy;
         this.sender = sender;
         this.state = state;
         this.layers = layers;
@@ -135,20 +141,7 @@ final class ConfigChanges {
             SortedMap<String, String> after = wanted.get();
             SortedMap<String, String> before = current(resource);
             switch (resource.type()) {
-                case ConfigResource.TOPIC -> {
-                    rules.checkTopic(after, layers);
-                    if (!state.topicsByName.containsKey(resource.name())) {
-                        throw new Refusal(
-                                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + resource.name() + "' does not exist");
-                    }
-                    checkSchemasTopic(resource.name(), before, after);
-                    new TieringRules(layers, state.features).check(resource.name(), before, after);
-                    ValidationRules validation = new ValidationRules(state, layers);
-                    validation.check(after);
-                    validation.requireRegistry(before, after);
-                    IcebergRules.authorize(sender, resource.name(), before, after);
-                    IcebergRules.requireSupport(state, resource.name(), before, after);
-                }
+                case ConfigResource.TOPIC -> checkTopic(resource.name(), before, after);
                 case ConfigResource.GROUP -> {
                     rules.checkGroup(after, layers);
                     checkDeadLetterTopic(before, after);
@@ -161,6 +154,7 @@ final class ConfigChanges {
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> {
                     rules.checkBroker(before, after);
+                    TopicPolicy.checkRules(resource, after);
                     new TieringRules(layers, state.features).checkBrokers(before, after);
                 }
             }
@@ -176,6 +170,21 @@ final class ConfigChanges {
         } catch (Refusal refusal) {
             return refusal;
         }
+    }
+
+    private void checkTopic(String name, SortedMap<String, String> before, SortedMap<String, String> after) {
+        rules.checkTopic(after, layers);
+        if (!state.topicsByName.containsKey(name)) {
+            throw new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Topic '" + name + "' does not exist");
+        }
+        checkSchemasTopic(name, before, after);
+        new TieringRules(layers, state.features).check(name, before, after);
+        ValidationRules validation = new ValidationRules(state, layers);
+        validation.check(after);
+        validation.requireRegistry(before, after);
+        IcebergRules.authorize(sender, name, before, after);
+        IcebergRules.requireSupport(state, name, before, after);
+        policy.checkSettings(name, before, after, layers);
     }
 
     private void checkSchemasTopic(String name, SortedMap<String, String> before, SortedMap<String, String> after) {
@@ -263,9 +272,9 @@ final class ConfigChanges {
         for (AlterConfigsRequest.Config entry : asked.configs()) {
             wanted.put(entry.name(), given(entry.name(), entry.value()));
         }
-        if (asked.resourceType() == ConfigResource.TOPIC) {
-            ProtectionRules.keep(current(resource(asked)), wanted);
-        }
+        ConfigResource resource = resource(asked);
+        OmittedSettings.keep(
+                resource, current(resource), wanted, new HashSet<>(wanted.keySet()), Set.of(), state.features);
         return wanted;
     }
 
@@ -281,8 +290,12 @@ final class ConfigChanges {
         }
         ConfigResource resource = resource(asked);
         SortedMap<String, String> wanted = new TreeMap<>(current(resource));
+        Set<String> decided = new HashSet<>();
+        Set<String> deleted = new HashSet<>();
         for (IncrementalAlterConfigsRequest.Config entry : asked.configs()) {
             String name = entry.name();
+            boolean decides = entry.configOperation() != DELETE || ExplicitReset.VALUE.equals(entry.value());
+            (decides ? decided : deleted).add(name);
             switch (entry.configOperation()) {
                 case SET -> wanted.put(name, entry.value());
                 case DELETE -> wanted.remove(name);
@@ -294,6 +307,7 @@ final class ConfigChanges {
                             "Unknown operation %d on configuration %s".formatted(entry.configOperation(), name));
             }
         }
+        OmittedSettings.keep(resource, current(resource), wanted, decided, deleted, state.features);
         return wanted;
     }
 

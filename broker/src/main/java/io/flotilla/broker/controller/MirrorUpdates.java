@@ -1,10 +1,12 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.controller.rules.Refusal;
+import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataState;
@@ -21,6 +23,7 @@ import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
 import io.flotilla.wire.message.ClusterAclRecord;
@@ -29,6 +32,7 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -99,7 +103,7 @@ public final class MirrorUpdates {
                 .name(source.name())
                 .numPartitions(source.partitions())
                 .replicationFactor((short) replicationFactor(source.replicationFactor()))
-                .configs(settings.copied().entrySet().stream()
+                .configs(settingsOf(settings, Map.of()).entrySet().stream()
                         .map(entry -> new CreateTopicsRequest.Config(entry.getKey(), entry.getValue()))
                         .toList())
                 .build();
@@ -141,15 +145,28 @@ public final class MirrorUpdates {
         if (topic == null || !isFollowing(link, mirror)) {
             return Outcome.read(Optional.empty());
         }
-        List<AlterConfigsRequest.Config> wanted = settings.appliedTo(topic.configs()).entrySet().stream()
+        List<AlterConfigsRequest.Config> wanted = settingsOf(settings, topic.configs()).entrySet().stream()
                 .map(entry -> new AlterConfigsRequest.Config(entry.getKey(), entry.getValue()))
                 .toList();
-        Outcome<AlterConfigsResponse> changed = new ConfigChanges(state, layers, Permissions.ALL)
+        Outcome<AlterConfigsResponse> changed = new ConfigChanges(state, layers, Permissions.ALL, TopicPolicy.NONE)
                 .replace(new AlterConfigsRequest(
                         List.of(new AlterConfigsRequest.Resource(ConfigResource.TOPIC, topic.name(), wanted)), false));
         return new Outcome<>(
                 changed.records(),
                 Optional.ofNullable(changed.response().responses().get(0).errorMessage()));
+    }
+
+    /** A reconciler that took the source's defaults for the topic's own settings would reset them, and could shorten the retention. */
+    private Map<String, String> settingsOf(MirroredSettings source, Map<String, String> current) {
+        Map<String, String> wanted = source.appliedTo(current);
+        if (state.features.allows(FormatGate.SETTINGS_OF_FORMAT_6)) {
+            List<String> implicit = new ArrayList<>(ImplicitSettings.of(current));
+            implicit.removeAll(source.copied().keySet());
+            implicit.addAll(source.defaults());
+            wanted.remove(ImplicitSettings.NAME);
+            ImplicitSettings.add(wanted, implicit);
+        }
+        return wanted;
     }
 
     /** Moves mirrors to the next stage of their promotion, each only if it has not changed since it was found ready. */

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.Refusal;
+import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.MetadataState;
@@ -27,11 +28,13 @@ import java.util.Set;
 final class PartitionCreation {
     private final MetadataState state;
     private final PartitionPlanner planner;
+    private final TopicPolicy policy;
     private final List<MachineRecord> records = new ArrayList<>();
 
     PartitionCreation(MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness) {
         this.state = state;
         this.planner = new PartitionPlanner(state, config, layers, liveness);
+        this.policy = TopicPolicy.of(state);
     }
 
     Outcome<CreatePartitionsResponse> create(CreatePartitionsRequest request, MutationQuota quota) {
@@ -97,6 +100,7 @@ final class PartitionCreation {
                     "Topic '%s' has %s; the new number must be larger, not %d"
                             .formatted(topic.name(), Counts.of(existing.partitions(), "partition"), topic.count()));
         }
+        policy.checkPartitions(topic.name(), topic.count());
         int more = topic.count() - existing.partitions();
         if (topic.assignments() == null) {
             return planner.place(

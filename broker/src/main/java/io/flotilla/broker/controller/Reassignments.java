@@ -3,6 +3,7 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.controller.rules.Refusal;
+import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Assignment;
@@ -34,17 +35,19 @@ import java.util.TreeSet;
 final class Reassignments {
     private final MetadataState state;
     private final EvenFactorPolicy evenFactors;
+    private final TopicPolicy policy;
     private final Set<String> resized = new HashSet<>();
     private final List<MachineRecord> records = new ArrayList<>();
     private final Set<List<Object>> seen = new HashSet<>();
 
     Reassignments(MetadataState state) {
-        this(state, EvenFactorPolicy.ACCEPT);
+        this(state, EvenFactorPolicy.ACCEPT, TopicPolicy.NONE);
     }
 
-    Reassignments(MetadataState state, EvenFactorPolicy evenFactors) {
+    Reassignments(MetadataState state, EvenFactorPolicy evenFactors, TopicPolicy policy) {
         this.state = state;
         this.evenFactors = evenFactors;
+        this.policy = policy;
     }
 
     Outcome<AlterPartitionReassignmentsResponse> alter(AlterPartitionReassignmentsRequest request) {
@@ -137,6 +140,7 @@ final class Reassignments {
         checkStayingBrokers(topic, partition, target.size());
         if (target.size() != now.origin().size()) {
             evenFactors.check(target.size(), topic.internal());
+            policy.checkReplicationFactor(topic.name(), target.size());
             if (target.size() == 2 && resized.add(topic.name())) {
                 EvenFactorPolicy.warnOfTwo("Partition " + topic.name() + "-" + partition, target.size());
             }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Setting;
@@ -12,6 +13,7 @@ import io.flotilla.broker.controller.rules.NewSettings;
 import io.flotilla.broker.controller.rules.ProtectionRules;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.controller.rules.TieringRules;
+import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.controller.rules.ValidationRules;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
@@ -81,11 +83,12 @@ final class TopicCreation {
     }
 
     Outcome<CreateTopicsResponse> create(CreateTopicsRequest request, MutationQuota quota) {
+        TopicPolicy policy = TopicPolicy.of(state);
         Set<String> repeated = Duplicates.in(request.topics(), CreateTopicsRequest.Topic::name);
         List<CreateTopicsResponse.Topic> results = new ArrayList<>();
         for (CreateTopicsRequest.Topic topic : request.topics()) {
             if (!repeated.contains(topic.name())) {
-                results.add(createOrRefuse(topic, this::newId, request.validateOnly(), quota));
+                results.add(createOrRefuse(topic, this::newId, request.validateOnly(), quota, policy));
             }
         }
         for (String name : repeated) {
@@ -117,18 +120,23 @@ final class TopicCreation {
         return createAfter(restore, restore.topicId(), topic, validateOnly);
     }
 
-    /** Creates a topic in one batch behind a record about its id. */
+    /** Creates a topic in one batch behind a record about its id. It copies an existing topic, so no topic rule applies. */
     Outcome<CreateTopicsResponse.Topic> createAfter(
             Message first, UUID id, CreateTopicsRequest.Topic topic, boolean validateOnly) {
         records.add(RecordType.encode(first));
-        CreateTopicsResponse.Topic result = createOrRefuse(topic, () -> id, validateOnly, MutationQuota.unlimited());
+        CreateTopicsResponse.Topic result =
+                createOrRefuse(topic, () -> id, validateOnly, MutationQuota.unlimited(), TopicPolicy.NONE);
         return validateOnly || result.errorCode() != ErrorCode.NONE.code()
                 ? Outcome.read(result)
                 : new Outcome<>(records, result);
     }
 
     private CreateTopicsResponse.Topic createOrRefuse(
-            CreateTopicsRequest.Topic topic, Supplier<UUID> ids, boolean validateOnly, MutationQuota quota) {
+            CreateTopicsRequest.Topic topic,
+            Supplier<UUID> ids,
+            boolean validateOnly,
+            MutationQuota quota,
+            TopicPolicy policy) {
         try {
             checkName(topic.name());
             // Before the settings, whose checks would take seconds for the rest of a very long request.
@@ -145,6 +153,7 @@ final class TopicCreation {
                         ErrorCode.POLICY_VIOLATION,
                         SchemasTopic.RESERVED + ", and needs one partition and cleanup.policy=compact");
             }
+            policy.checkNew(topic.name(), replicas.size(), replicas.get(0).size(), configs, layers);
             if (!validateOnly) {
                 Refusal.unlessWithin(quota, replicas.size());
             }
@@ -281,8 +290,8 @@ final class TopicCreation {
     private CreateTopicsResponse.Topic.Builder result(
             String name, List<List<Integer>> replicas, SortedMap<String, String> configs) {
         List<CreateTopicsResponse.Config> described = new ArrayList<>();
-        TopicProperties.all().values().forEach(property -> {
-            Setting setting = property.effective(configs, layers);
+        TopicProperties.describing(configs).forEach(property -> {
+            Setting setting = ImplicitSettings.describe(property, configs, layers);
             described.add(CreateTopicsResponse.Config.builder()
                     .name(setting.name())
                     .value(setting.value())

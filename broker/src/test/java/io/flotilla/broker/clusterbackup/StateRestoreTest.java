@@ -140,6 +140,15 @@ final class StateRestoreTest {
     }
 
     @Test
+    void topicRulesReturnAfterTheTopics() {
+        write(lost, setting("topic.rules", "[]"));
+        assertThat(plan(DEFAULTS).parts(true, false))
+                .allMatch(part -> part.items().isEmpty());
+        assertThat(plan(DEFAULTS).parts(false, true))
+                .anyMatch(part -> part.items().size() == 1);
+    }
+
+    @Test
     void whatExistsStays() {
         fillLostCluster();
         write(

@@ -2,9 +2,11 @@ package io.flotilla.broker.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.read.ConfigSource;
 import io.flotilla.broker.controller.MirrorUpdates.SourceTopic;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.RecordType;
@@ -22,6 +24,7 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
+import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.DescribeAclsResponse;
@@ -84,6 +87,25 @@ class MirrorChangesTest {
     }
 
     @Test
+    void aMirrorPassesTheTopicRulesAndTheSourcesDefaultsAreNoDrift() {
+        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 6)).toRecord();
+        var rules = new ClusterConfigRecord(ConfigResource.BROKER, "", "topic.rules", """
+                [{"match": ".*", "partitions": 1, "settings": {"retention.ms": 1}}]""");
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels), RecordType.encode(rules)), 0));
+        var settings = MirroredSettings.of(List.of(
+                setting("retention.ms", "-1", ConfigSource.STATIC_BROKER_CONFIG),
+                setting("deletion.protection", "true", ConfigSource.DEFAULT_CONFIG),
+                setting("retention.bytes", "9", ConfigSource.DYNAMIC_TOPIC_CONFIG)));
+
+        assertThat(mirror("old", "orders")).isEmpty();
+        controller.run(machine -> machine.mirrorUpdates().followSettings(link("old"), orders(), settings));
+
+        var stored = controller.image().topic("orders").configs();
+        assertThat(stored).containsEntry("retention.ms", "-1").isEqualTo(settings.appliedTo(stored));
+        assertThat(ImplicitSettings.of(stored)).containsExactly("deletion.protection", "retention.ms");
+    }
+
+    @Test
     void twoLinksNeverClaimOneTopic() {
         mirror("old", "orders");
         create("second", "source");
@@ -128,13 +150,13 @@ class MirrorChangesTest {
                 setting("retention.ms", "9", ConfigSource.DEFAULT_CONFIG),
                 setting("segment.ms", "7", ConfigSource.DEFAULT_CONFIG),
                 setting("remote.storage.enable", "true", ConfigSource.DYNAMIC_TOPIC_CONFIG),
-                setting("message.format.version", "2.8", ConfigSource.DYNAMIC_TOPIC_CONFIG)));
+                setting("vendor.format", "2.8", ConfigSource.DYNAMIC_TOPIC_CONFIG)));
 
         assertThat(settings.appliedTo(before))
                 .isEqualTo(Map.of("retention.ms", "9", "local.retention.ms", "1", "segment.bytes", "20000"));
         assertThat(settings.refused())
                 .extracting(MirroredSettings.Skipped::name)
-                .containsExactly("message.format.version");
+                .containsExactly("vendor.format");
     }
 
     @Test

@@ -20,6 +20,8 @@ record Change(Step step, String name, List<Detail> details, List<String> warning
         CREATE_TOPIC("create", "topic"),
         ALTER_SETTINGS("update", "topic"),
         ADD_PARTITIONS("update", "topic"),
+        /** After the topics, which the cluster validated under its old rules. */
+        SET_TOPIC_RULES("update", "cluster"),
         ALTER_GROUP("update", "group"),
         SET_QUOTA("update", "quota"),
         CREATE_ALLOWANCE("create", "acl"),

@@ -1,8 +1,10 @@
 package io.flotilla.cli.apply;
 
+import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.cli.output.Json;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param scope what the file speaks for; nothing outside it is pruned
  * @param incomplete the kinds of which the exporting user may not have seen everything; they are never pruned
  * @param groups the settings of each group, without units
+ * @param topicRules null leaves the cluster's rules alone
  */
 record Definitions(
         Scope scope,
@@ -21,7 +24,8 @@ record Definitions(
         SortedMap<String, Topic> topics,
         SortedSet<Acl> acls,
         SortedMap<QuotaTarget, SortedMap<String, Double>> quotas,
-        SortedMap<String, SortedMap<String, String>> groups) {
+        SortedMap<String, SortedMap<String, String>> groups,
+        @Nullable List<TopicRule> topicRules) {
 
     /**
      * @param partitions null leaves it to the cluster, as for the replication factor

@@ -1,5 +1,6 @@
 package io.flotilla.cli.apply;
 
+import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Acl;
@@ -55,16 +56,27 @@ final class DefinitionsReader {
     private final SortedSet<Acl> acls = new TreeSet<>();
     private final SortedMap<QuotaTarget, SortedMap<String, Double>> quotas = new TreeMap<>();
     private final SortedMap<String, SortedMap<String, String>> groups = new TreeMap<>();
+    private @Nullable List<TopicRule> topicRules;
 
     private DefinitionsReader() {}
 
     static Definitions read(Path file) throws IOException {
         DefinitionsReader reader = new DefinitionsReader();
         YamlValue.read(file)
-                .fields(List.of("topics", "acls", "quotas", "groups", "scope", "incomplete"))
+                .fields(List.of("topics", "acls", "quotas", "groups", TopicRulesSection.KEY, "scope", "incomplete"))
                 .forEach(reader::section);
+        if (reader.topicRules != null && !reader.scope.isEmpty()) {
+            throw new CommandException(
+                    file + ": topic-rules replace the whole cluster's rules; move them to a file without a scope");
+        }
         return new Definitions(
-                new Scope(reader.scope), reader.incomplete, reader.topics, reader.acls, reader.quotas, reader.groups);
+                new Scope(reader.scope),
+                reader.incomplete,
+                reader.topics,
+                reader.acls,
+                reader.quotas,
+                reader.groups,
+                reader.topicRules);
     }
 
     private void section(String name, YamlValue value) {
@@ -73,6 +85,7 @@ final class DefinitionsReader {
             case "acls" -> value.items(MAX_ENTRIES).forEach(this::acl);
             case "quotas" -> value.items(MAX_ENTRIES).forEach(this::quota);
             case "groups" -> value.entries(MAX_ENTRIES).forEach(this::group);
+            case TopicRulesSection.KEY -> topicRules = TopicRulesSection.read(value);
             case "scope" -> scope(value);
             default -> value.items(MAX_DETAILS).forEach(this::incomplete);
         }

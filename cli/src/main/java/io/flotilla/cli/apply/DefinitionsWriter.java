@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -57,6 +58,8 @@ final class DefinitionsWriter {
                 definitions.scope().prefixes(),
                 "incomplete",
                 definitions.incomplete().stream().map(Kind::toString).toList(),
+                TopicRulesSection.KEY,
+                TopicRulesSection.tree(Objects.requireNonNullElse(definitions.topicRules(), List.of())),
                 "topics",
                 topics,
                 "groups",

@@ -1,5 +1,7 @@
 package io.flotilla.cli.apply;
 
+import io.flotilla.broker.config.topicrules.TopicRule;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
@@ -39,17 +41,22 @@ public final class ExportCommand implements Runnable {
     @Override
     public void run() {
         new Usage(spec).require(!prefixes.contains(""), "--scope must not be empty");
+        List<TopicRule> rules = new ArrayList<>();
         Definitions file = new Definitions(
                 new Scope(prefixes),
                 EnumSet.noneOf(Kind.class),
                 new TreeMap<>(),
                 new TreeSet<>(),
                 new TreeMap<>(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                rules);
         try (KafkaClient client = cluster.connect()) {
             LiveCluster live = new LiveCluster(client);
             addTopics(live, file);
             addGroups(client, file);
+            if (prefixes.isEmpty() && live.mayOnCluster(Operation.DESCRIBE_CONFIGS)) {
+                rules.addAll(TopicRulesSection.live(client));
+            }
             unlessDenied(file, Kind.ACLS, () -> live.acls()
                     .ifPresent(acls -> file.acls().addAll(acls)));
             unlessDenied(file, Kind.QUOTAS, () -> file.quotas().putAll(live.quotas()));

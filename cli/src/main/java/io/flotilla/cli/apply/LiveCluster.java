@@ -1,5 +1,6 @@
 package io.flotilla.cli.apply;
 
+import io.flotilla.broker.config.read.ConfigSource;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Operation;
@@ -7,6 +8,7 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Acls;
+import io.flotilla.client.admin.Configs;
 import io.flotilla.client.admin.Quotas;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
@@ -22,9 +24,11 @@ import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -36,7 +40,6 @@ import java.util.stream.Collectors;
 final class LiveCluster {
     private static final byte ANY = 1;
     private static final byte TOPIC = 2;
-    private static final byte SET_ON_TOPIC = 1;
     private static final int TOPICS_PER_REQUEST = 500;
 
     private final KafkaClient client;
@@ -48,8 +51,9 @@ final class LiveCluster {
     /**
      * @param own what is set on the topic, without the throttles that Kafka's tools set during a move
      * @param effective with the defaults
+     * @param explicit the names that brokers describe as set on the topic; the rest of {@code own} is no drift
      */
-    record Settings(SortedMap<String, String> own, Map<String, String> effective) {}
+    record Settings(SortedMap<String, String> own, Map<String, String> effective, Set<String> explicit) {}
 
     /** Whether a topic belongs to the brokers or to a schema registry. */
     static boolean isInternal(MetadataResponse.Topic topic) {
@@ -84,6 +88,7 @@ final class LiveCluster {
         Map<String, Settings> settings = new HashMap<>();
         for (List<String> batch : batches(topics)) {
             DescribeConfigsRequest request = DescribeConfigsRequest.builder()
+                    .includeSynonyms(true)
                     .resources(batch.stream()
                             .map(name -> new DescribeConfigsRequest.Resource(TOPIC, name, null))
                             .toList())
@@ -105,11 +110,14 @@ final class LiveCluster {
     }
 
     private static Settings settingsOf(DescribeConfigsResponse.Resource result) {
-        Settings settings = new Settings(new TreeMap<>(), new HashMap<>());
+        Settings settings = new Settings(new TreeMap<>(), new HashMap<>(), new HashSet<>());
         for (DescribeConfigsResponse.Config config : result.configs()) {
             if (config.value() != null) {
                 settings.effective().put(config.name(), config.value());
-                if (config.configSource() == SET_ON_TOPIC
+                if (config.configSource() == ConfigSource.DYNAMIC_TOPIC_CONFIG.code()) {
+                    settings.explicit().add(config.name());
+                }
+                if (Configs.Resource.TOPIC.stores(config)
                         && !config.name().endsWith(".replication.throttled.replicas")) {
                     settings.own().put(config.name(), config.value());
                 }

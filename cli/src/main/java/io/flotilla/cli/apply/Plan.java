@@ -1,6 +1,7 @@
 package io.flotilla.cli.apply;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -34,6 +35,11 @@ final class Plan {
                     throw e;
                 }
                 problems.add(String.valueOf(e.getMessage()));
+                if (e.error() == ErrorCode.POLICY_VIOLATION
+                        && changes.stream().anyMatch(other -> other.step() == Change.Step.SET_TOPIC_RULES)) {
+                    problems.add(
+                            "The cluster's present rules judge this file's topics. To loosen them, first apply the topic-rules alone.");
+                }
             }
         }
     }

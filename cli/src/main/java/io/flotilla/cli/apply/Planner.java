@@ -34,6 +34,9 @@ final class Planner {
             new QuotaDifference(this).add();
         }
         new GroupDifference(this).add();
+        if (file.topicRules() != null) {
+            TopicRulesSection.difference(client, file.topicRules()).ifPresent(plan.changes::add);
+        }
         plan.validate();
         return plan;
     }

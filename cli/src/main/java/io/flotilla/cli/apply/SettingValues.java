@@ -1,6 +1,7 @@
 package io.flotilla.cli.apply;
 
 import io.flotilla.broker.config.DeletionProtection;
+import io.flotilla.broker.config.StickySettings;
 import io.flotilla.cli.apply.Change.Detail;
 import io.flotilla.client.SettingUnits;
 import io.flotilla.client.admin.Configs;
@@ -23,6 +24,15 @@ final class SettingValues {
     private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]{1,30}(\\.[0-9]{1,30})?([eE][+-]?[0-9]{1,3})?");
     private static final List<String> RETENTION = List.of("retention.ms", "retention.bytes", "delete.retention.ms");
     private static final String CLEANUP_POLICY = "cleanup.policy";
+    private static final Map<String, String> SWITCHED_OFF = Map.ofEntries(
+            Map.entry(
+                    "remote.storage.enable",
+                    "turning tiered storage off deletes the records that only the object store has"),
+            Map.entry("backup.enable", "turning the backup off deletes it"),
+            Map.entry("iceberg.mode", "the table gets no more records"),
+            Map.entry("confluent.key.schema.validation", "brokers stop validating keys"),
+            Map.entry("confluent.value.schema.validation", "brokers stop validating values"),
+            Map.entry(DeletionProtection.NAME, "the topic loses its protection against deletion"));
 
     private SettingValues() {}
 
@@ -111,10 +121,10 @@ final class SettingValues {
             return Optional.empty();
         }
         String danger = null;
-        if (name.equals("remote.storage.enable") && isTrue(before) && !isTrue(after)) {
-            danger = "turning tiered storage off deletes the records that only the object store has";
-        } else if (name.equals(DeletionProtection.NAME) && isTrue(before) && !isTrue(after)) {
-            danger = "the topic loses its protection against deletion";
+        if (SWITCHED_OFF.containsKey(name)) {
+            boolean ends =
+                    StickySettings.sticks(name, before) && (after == null || !StickySettings.sticks(name, after));
+            danger = ends ? SWITCHED_OFF.get(name) : null;
         } else if (after == null) {
             danger = RETENTION.contains(name) || name.equals(CLEANUP_POLICY)
                     ? "the default of " + name + " may delete records"

@@ -1,6 +1,7 @@
 package io.flotilla.cli.apply;
 
 import io.flotilla.broker.config.DeletionProtection;
+import io.flotilla.broker.config.StickySettings;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.cli.apply.Change.Detail;
@@ -89,9 +90,16 @@ final class TopicDifference {
     }
 
     private void compareSettings(MetadataResponse.Topic topic, LiveCluster.Settings now, Map<String, String> wanted) {
-        // Only a file that says false lifts the protection.
-        List<Detail> details = SettingValues.difference(
-                now.own(), wanted, key -> !key.equals(DeletionProtection.NAME) && mayPrune(Kind.SETTINGS, topic));
+        List<Detail> details = new ArrayList<>();
+        for (Detail detail : SettingValues.difference(
+                now.own(), wanted, key -> now.explicit().contains(key) && mayPrune(Kind.SETTINGS, topic))) {
+            if (detail.to() == null && detail.from() != null && StickySettings.sticks(detail.name(), detail.from())) {
+                plan.kept.add("topic %s keeps %s=%s until the file gives it another value"
+                        .formatted(topic.name(), detail.name(), detail.from()));
+            } else {
+                details.add(detail);
+            }
+        }
         Configs.Change change = SettingValues.change(details);
         List<String> warnings = details.stream()
                 .flatMap(detail ->

@@ -131,7 +131,7 @@ final class YamlValue {
                 file + mark.map(at -> ":" + (at.getLine() + 1)).orElse("") + ": " + Escapes.line(problem));
     }
 
-    private boolean isBlank() {
+    boolean isBlank() {
         return node instanceof ScalarNode scalar
                 && scalar.isPlain()
                 && scalar.getValue().isEmpty();

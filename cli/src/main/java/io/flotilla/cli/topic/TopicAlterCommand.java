@@ -3,12 +3,15 @@ package io.flotilla.cli.topic;
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
+import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Terminal;
 import io.flotilla.cli.partition.MoveCommand;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.connection.KafkaClient;
 import java.io.PrintWriter;
@@ -60,7 +63,10 @@ final class TopicAlterCommand implements Runnable {
     @Option(names = "--wait", description = "Return only when the replicas have been added or removed.")
     private boolean wait;
 
-    @Option(names = "--yes", description = "With --regex, change the matches; without it they are only listed.")
+    @Option(
+            names = "--yes",
+            description =
+                    "Do not ask before a shorter retention deletes records. With --regex, change the matches; without it they are only listed.")
     private boolean yes;
 
     @Override
@@ -79,6 +85,7 @@ final class TopicAlterCommand implements Runnable {
             Set<TopicPartition> moving = new LinkedHashSet<>();
             Bulk.forEach(spec, "topics", topics, topic -> {
                 TopicChange change = TopicChange.plan(client, topic, settings.change(), partitions, replicationFactor);
+                change.retentionLoss().ifPresent(this::confirm);
                 change.apply();
                 print(topic, change);
                 moving.addAll(change.moves().keySet());
@@ -86,6 +93,14 @@ final class TopicAlterCommand implements Runnable {
             if (wait) {
                 MoveCommand.await(client, moving, spec.commandLine());
             }
+        }
+    }
+
+    private void confirm(RetentionLoss loss) {
+        if (yes || !Terminal.isPresent()) {
+            spec.commandLine().getErr().println("warning: " + loss.warning());
+        } else if (!Terminal.confirm(loss.warning() + " Continue?")) {
+            throw new CommandException("topic " + loss.topic() + " was not changed");
         }
     }
 

@@ -5,6 +5,7 @@ import io.flotilla.client.Right;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.ExplicitReset;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
@@ -51,6 +52,12 @@ public final class Configs {
             this.ownSource = (byte) ownSource;
         }
 
+        /** Whether the resource itself holds a value. One that brokers describe as a default to reconcilers shows only in the synonyms. */
+        public boolean stores(DescribeConfigsResponse.Config config) {
+            return config.configSource() == ownSource
+                    || config.synonyms().stream().anyMatch(synonym -> synonym.source() == ownSource);
+        }
+
         private Right right(Operation operation, String name) {
             return switch (this) {
                 case TOPIC -> operation.onTopic(name);
@@ -81,7 +88,15 @@ public final class Configs {
 
     /** Returns all settings, ordered by name. */
     public List<Setting> describe(Resource type, String name) {
+        return entries(type, name).stream()
+                .map(config -> new Setting(config.name(), config.value(), type.stores(config)))
+                .sorted(Comparator.comparing(Setting::name))
+                .toList();
+    }
+
+    List<DescribeConfigsResponse.Config> entries(Resource type, String name) {
         DescribeConfigsRequest request = DescribeConfigsRequest.builder()
+                .includeSynonyms(type == Resource.TOPIC)
                 .resources(List.of(new DescribeConfigsRequest.Resource(type.code, name, null)))
                 .build();
         return client.retrying(() -> {
@@ -93,10 +108,7 @@ public final class Configs {
                     "reading the configuration of " + type.word + " " + name,
                     result.errorMessage(),
                     type.right(Operation.DESCRIBE_CONFIGS, name));
-            return result.configs().stream()
-                    .map(config -> new Setting(config.name(), config.value(), config.configSource() == type.ownSource))
-                    .sorted(Comparator.comparing(Setting::name))
-                    .toList();
+            return result.configs();
         });
     }
 
@@ -130,7 +142,9 @@ public final class Configs {
     public void alter(Resource type, String name, Change change, boolean validateOnly) {
         List<IncrementalAlterConfigsRequest.Config> configs = new ArrayList<>();
         change.set().forEach((key, value) -> configs.add(new IncrementalAlterConfigsRequest.Config(key, SET, value)));
-        change.reset().forEach(key -> configs.add(new IncrementalAlterConfigsRequest.Config(key, DELETE, null)));
+        change.reset()
+                .forEach(key ->
+                        configs.add(new IncrementalAlterConfigsRequest.Config(key, DELETE, ExplicitReset.VALUE)));
         IncrementalAlterConfigsRequest request = new IncrementalAlterConfigsRequest(
                 List.of(new IncrementalAlterConfigsRequest.Resource(type.code, name, configs)), validateOnly);
         client.retry(() -> {

@@ -8,6 +8,8 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.SettingUnits;
 import io.flotilla.client.admin.Configs;
+import io.flotilla.client.admin.RetentionLoss;
+import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Part;
@@ -18,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Shows and changes a topic's settings. */
@@ -45,6 +48,9 @@ public final class TopicSettingsPage {
 
     /** The settings of a topic, its own first. */
     public record Model(String topic, Part<List<Row>> rows) {}
+
+    /** A change that deletes records, and waits for the user's confirmation. */
+    public record Question(String name, String value, boolean reset, RetentionLoss loss) {}
 
     public static void addTo(Router router) {
         router.get("/topics/{topic}/settings", TopicSettingsPage::show);
@@ -93,7 +99,16 @@ public final class TopicSettingsPage {
         Configs.Change change = reset
                 ? new Configs.Change(Map.of(), List.of(name))
                 : new Configs.Change(Map.of(name, plain(name, value)), List.of());
-        new Configs(visit.client()).alter(Configs.Resource.TOPIC, topic, change);
+        TopicChange planned = TopicChange.plan(visit.client(), topic, change, null, null);
+        if (visit.text("confirm").isEmpty()) {
+            Optional<RetentionLoss> loss = planned.retentionLoss();
+            if (loss.isPresent()) {
+                return visit.page("topics/retention", new Question(name, value, reset, loss.get()));
+            }
+        } else {
+            visit.requireConfirmation(topic);
+        }
+        planned.apply();
         String outcome =
                 SettingScope.TOPIC.warnings(List.of(name)).stream().findFirst().orElse("Changed " + name);
         return visit.done(

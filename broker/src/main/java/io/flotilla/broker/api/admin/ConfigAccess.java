@@ -14,6 +14,7 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.telemetry.subscription.Subscription;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.ExplicitReset;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -82,6 +83,6 @@ final class ConfigAccess {
                 || (broker != null
                         && broker.type() != ValueType.PASSWORD
                         && !RemoteStorageProperties.mayHoldCredentials(name));
-        return value == null ? name : name + "=" + (harmless ? value : "[hidden]");
+        return value == null || value.equals(ExplicitReset.VALUE) ? name : name + "=" + (harmless ? value : "[hidden]");
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.GroupKey;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -32,7 +33,7 @@ final class ConfigDescriber {
 
     /** @param set what is set on the topic */
     Config topic(TopicProperty<?> property, SortedMap<String, String> set) {
-        Setting effective = property.effective(set, layers);
+        Setting effective = ImplicitSettings.describe(property, set, layers);
         return entry(property.property(), effective, property.settings(set, layers), false);
     }
 

@@ -141,8 +141,8 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         List<Config> configs = new ArrayList<>();
         if (resource.type() == ConfigResource.TOPIC) {
             TopicInfo topic = topic(image, resource.name());
-            TopicProperties.all().forEach((name, property) -> {
-                if (wanted.test(name)) {
+            TopicProperties.describing(topic.configs()).forEach(property -> {
+                if (wanted.test(property.name())) {
                     configs.add(describer.topic(property, topic.configs()));
                 }
             });

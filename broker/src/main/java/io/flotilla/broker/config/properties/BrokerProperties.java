@@ -300,6 +300,7 @@ public final class BrokerProperties {
                             AUTO_CREATE_TOPICS,
                             DELETE_TOPICS,
                             LogProperties.DEFAULT_DELETION_PROTECTION,
+                            LogProperties.TOPIC_RULES,
                             LogProperties.MAX_DECOMPRESSED_BYTES,
                             NUM_PARTITIONS,
                             DEFAULT_REPLICATION_FACTOR,

@@ -155,6 +155,12 @@ public final class LogProperties {
             .doc(
                     "Set `deletion.protection=true` on new topics, except internal topics and Kafka Streams' repartition topics.");
 
+    public static final Property<String> TOPIC_RULES = Property.text("topic.rules")
+            .byDefault("[]")
+            .changeable()
+            .doc(
+                    "The [rules for topics](../operate/apply.md#rules-for-topics), as JSON. Only at run time, and for all brokers.");
+
     public static final Property<Integer> PRODUCER_ID_EXPIRATION_MS = Property.integer("producer.id.expiration.ms")
             .range(1, INT_MAX)
             .byDefault("86400000")

@@ -13,9 +13,11 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Every property of a topic: the one table behind checking, {@code TopicConfig}, DescribeConfigs and the documentation.
@@ -376,10 +378,6 @@ public final class TopicProperties {
     public static final TopicProperty<Long> ICEBERG_HOLD_MS = effective(IcebergTopic.HOLD_MS);
     public static final TopicProperty<Long> ICEBERG_HOLD_BYTES = effective(IcebergTopic.HOLD_BYTES);
 
-    /** Internal in Kafka: it can be set, but DescribeConfigs does not list it. */
-    private static final TopicProperty<Integer> INTERNAL_SEGMENT_BYTES = accepted(
-            integer("internal.segment.bytes").doc("Accepted, without effect: segment.bytes can be as small as 16384."));
-
     private static final List<TopicProperty<?>> TABLE = List.of(
             CLEANUP_POLICY,
             RETENTION_MS,
@@ -444,7 +442,14 @@ public final class TopicProperties {
 
     /** The property that a user may set under this name, or null. */
     public static TopicProperty<?> find(String name) {
-        return name.equals(INTERNAL_SEGMENT_BYTES.name()) ? INTERNAL_SEGMENT_BYTES : BY_NAME.get(name);
+        return BY_NAME.getOrDefault(name, UnlistedTopicProperties.BY_NAME.get(name));
+    }
+
+    /** The properties that describe a topic with these settings of its own. */
+    public static Stream<TopicProperty<?>> describing(Map<String, String> topic) {
+        return Stream.concat(
+                BY_NAME.values().stream(),
+                UnlistedTopicProperties.OF_KAFKA_3.stream().filter(property -> topic.containsKey(property.name())));
     }
 
     private static <T> TopicProperty<T> effective(Property<T> property, Synonym... synonyms) {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.controller.rules;
 
+import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BalanceProperties;
@@ -9,6 +10,8 @@ import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.properties.UnlistedTopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.IgnoredSettings;
 import io.flotilla.broker.metadata.BrokerInfo;
@@ -23,6 +26,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +64,11 @@ public final class NewSettings {
             GroupKeys.SHARE_MAX_BACKOFF_MS.name(),
             GroupKeys.SHARE_DELAY_MS.name());
 
+    private static final Set<String> SINCE_FORMAT_6 = Stream.concat(
+                    Stream.of(ImplicitSettings.NAME, LogProperties.TOPIC_RULES.name()),
+                    UnlistedTopicProperties.OF_KAFKA_3.stream().map(TopicProperty::name))
+            .collect(Collectors.toUnmodifiableSet());
+
     private final ConfigResource resource;
     private final SortedMap<String, String> values = new TreeMap<>();
 
@@ -75,6 +85,8 @@ public final class NewSettings {
                 Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_4, features);
             } else if (SINCE_FORMAT_5.contains(name) || IcebergTopic.NAMES.contains(name)) {
                 Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_5, features);
+            } else if (SINCE_FORMAT_6.contains(name)) {
+                Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_6, features);
             } else if (name.equals(LogProperties.CLEANUP_PAUSED.name())) {
                 Refusal.unlessFormat(name, FormatGate.CLEANUP_PAUSE, features);
             } else if (name.equals(BrokerProperties.DEFAULT_REPLICATION_FACTOR.name())) {
@@ -107,7 +119,11 @@ public final class NewSettings {
         List<String> unknown = new ArrayList<>(LeaderPreference.parse(value).racks());
         brokers.forEach(broker -> unknown.remove(broker.rack()));
         if (!unknown.isEmpty()) {
-            LOG.warn("{}: {} names the racks {}, which no broker has as its broker.rack", subject(), name, unknown);
+            LOG.warn(
+                    "{}: {} names the racks {}, which no broker has as its broker.rack",
+                    subject(resource),
+                    name,
+                    unknown);
         }
     }
 
@@ -121,10 +137,10 @@ public final class NewSettings {
         for (String name : values.keySet()) {
             scope.whyIgnored(name).ifPresent(reason -> ignored.add(name, reason));
         }
-        ignored.warning().ifPresent(warning -> LOG.warn("{}: {}", subject(), warning));
+        ignored.warning().ifPresent(warning -> LOG.warn("{}: {}", subject(resource), warning));
     }
 
-    private String subject() {
+    static String subject(ConfigResource resource) {
         if (resource.type() == ConfigResource.TOPIC) {
             return "Topic " + resource.name();
         }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.DeletionProtection;
+import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.FeatureLevels;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** Which topics get and keep {@link DeletionProtection}. */
+/** Which topics get {@link DeletionProtection}. */
 @NullMarked
 public final class ProtectionRules {
     /** Kafka Streams gives these topics endless retention and trims them itself, so protection would fill the disks. */
@@ -33,16 +34,13 @@ public final class ProtectionRules {
             String topic, Map<String, String> configs, ConfigLayers layers, FeatureLevels features) {
         if (layers.value(LogProperties.DEFAULT_DELETION_PROTECTION)
                 && features.allows(FormatGate.DELETION_PROTECTION)
+                && !configs.containsKey(DeletionProtection.NAME)
                 && !TopicNames.isInternal(topic)
                 && REPARTITION_SUFFIXES.stream().noneMatch(topic::endsWith)) {
-            configs.putIfAbsent(DeletionProtection.NAME, "true");
-        }
-    }
-
-    /** Keeps the protection in settings that replace all of a topic's, since their author may not know of it. */
-    public static void keep(Map<String, String> before, Map<String, String> replacement) {
-        if (DeletionProtection.isOn(before)) {
-            replacement.putIfAbsent(DeletionProtection.NAME, "true");
+            configs.put(DeletionProtection.NAME, "true");
+            if (features.allows(FormatGate.SETTINGS_OF_FORMAT_6)) {
+                ImplicitSettings.add(configs, List.of(DeletionProtection.NAME));
+            }
         }
     }
 }

@@ -20,11 +20,13 @@ import org.jspecify.annotations.NullMarked;
  * What becomes of a source topic's settings on its mirror. Immutable.
  *
  * @param copied the values to set on the mirror, by name
+ * @param defaults the names of the values that are only the source's defaults
  * @param ignored settings of the source's topic that the mirror does not need, or that the operator chooses here
  * @param refused settings that Flotilla cannot honor
  */
 @NullMarked
-public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> ignored, List<Skipped> refused) {
+public record MirroredSettings(
+        SortedMap<String, String> copied, List<String> defaults, List<Skipped> ignored, List<Skipped> refused) {
     /** Copied even where they are the source's defaults: they decide which records exist, and which a producer may write. */
     private static final Set<String> EFFECTIVE = Set.of(
             "cleanup.policy",
@@ -61,15 +63,23 @@ public record MirroredSettings(SortedMap<String, String> copied, List<Skipped> i
 
     /** Judges the entries that DescribeConfigs returned for a topic of the source. */
     public static MirroredSettings of(List<DescribeConfigsResponse.Config> entries) {
-        MirroredSettings settings = new MirroredSettings(new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
+        MirroredSettings settings =
+                new MirroredSettings(new TreeMap<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (DescribeConfigsResponse.Config entry : entries) {
             boolean setOnTopic = entry.configSource() == ConfigSource.DYNAMIC_TOPIC_CONFIG.code();
-            if (entry.value() != null && (setOnTopic || EFFECTIVE.contains(entry.name()))) {
+            if (entry.value() != null
+                    && (setOnTopic
+                            || EFFECTIVE.contains(entry.name())
+                            || DeletionProtection.isOn(Map.of(entry.name(), entry.value())))) {
+                if (!setOnTopic) {
+                    settings.defaults.add(entry.name());
+                }
                 settings.judge(entry.name(), VendorSettings.toKafka(entry.name(), entry.value()));
             }
         }
         return new MirroredSettings(
                 Collections.unmodifiableSortedMap(settings.copied),
+                List.copyOf(settings.defaults),
                 List.copyOf(settings.ignored),
                 List.copyOf(settings.refused));
     }

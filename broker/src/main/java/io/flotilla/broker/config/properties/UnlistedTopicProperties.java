@@ -1,0 +1,40 @@
+package io.flotilla.broker.config.properties;
+
+import io.flotilla.broker.config.read.Property;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The topic settings that brokers store, but leave out of the table of {@link TopicProperties}. */
+@NullMarked
+public final class UnlistedTopicProperties {
+    public static final TopicProperty<String> IMPLICIT = unlisted(Property.text("internal.implicit.settings")
+            .doc("The names of the topic's settings that brokers describe as defaults."));
+
+    /** Described only where set, so that a reconciler finds what it has written. */
+    public static final List<TopicProperty<?>> OF_KAFKA_3 = List.of(
+            unlisted(Property.text("message.format.version")
+                    .doc(Property.NO_EFFECT + "records always have the format of Kafka 0.11 and later.")),
+            unlisted(Property.bool("message.downconversion.enable")
+                    .doc(Property.NO_EFFECT + "brokers never convert records to an older format.")),
+            unlisted(Property.longInteger("message.timestamp.difference.max.ms")
+                    .range(0, Long.MAX_VALUE)
+                    .doc(Property.NO_EFFECT
+                            + "use message.timestamp.before.max.ms and message.timestamp.after.max.ms.")));
+
+    /** Internal in Kafka too. */
+    private static final TopicProperty<Integer> SEGMENT_BYTES = unlisted(Property.integer("internal.segment.bytes")
+            .doc(Property.NO_EFFECT + "segment.bytes can be as small as 16384."));
+
+    static final Map<String, TopicProperty<?>> BY_NAME = Stream.concat(
+                    OF_KAFKA_3.stream(), Stream.of(IMPLICIT, SEGMENT_BYTES))
+            .collect(Collectors.toUnmodifiableMap(TopicProperty::name, property -> property));
+
+    private UnlistedTopicProperties() {}
+
+    private static <T> TopicProperty<T> unlisted(Property<T> property) {
+        return new TopicProperty<>(property, List.of(), false);
+    }
+}
