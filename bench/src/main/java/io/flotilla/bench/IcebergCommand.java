@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             "The full size is 4 million records. It needs SeaweedFS: weed on the PATH, or in FLOTILLA_WEED."
         })
 public final class IcebergCommand implements Callable<Integer> {
-    /** Three replicas and two tables, at scale 1. */
+    /** Three replicas and four tables, at scale 1. */
     private static final double MAX_GB = 5;
 
     @Spec
@@ -74,9 +74,11 @@ public final class IcebergCommand implements Callable<Integer> {
             return new Rows(
                     List.of("figure", "brokers", "Connect sink", "brokers / sink"),
                     List.of(
-                            row("thousand_rows_s", ours.rowsPerSecond() / 1e3, sink.rowsPerSecond() / 1e3),
-                            row("cpu_us_per_row", ours.cpuSecondsPerRow() * 1e6, sink.cpuSecondsPerRow() * 1e6),
-                            row("max_delay_in_intervals", ours.maxDelayIntervals(), sink.maxDelayIntervals()),
+                            row("thousand_rows_s", ours.cold().rowsPerSecond() / 1e3, sink.cold().rowsPerSecond() / 1e3),
+row("cpu_us_per_row", ours.cold().cpuSecondsPerRow() * 1e6, sink.cold().cpuSecondsPerRow() * 1e6),
+row("warm_thousand_rows_s", ours.warm().rowsPerSecond() / 1e3, sink.warm().rowsPerSecond() / 1e3),
+row("warm_cpu_us_per_row", ours.warm().cpuSecondsPerRow() * 1e6, sink.warm().cpuSecondsPerRow() * 1e6),
+row("max_delay_in_intervals", ours.maxDelayIntervals(), sink.maxDelayIntervals()),
                             row("produce_p99_ms", ours.produceP99Ms(), sink.produceP99Ms()),
                             row(
                                     "produce_p99_vs_no_table",

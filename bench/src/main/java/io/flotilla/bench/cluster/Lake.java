@@ -4,13 +4,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
@@ -38,8 +40,8 @@ public final class Lake {
 
     private final Programs programs;
     private final Path directory;
-    /** One for each option, and one for the brokers' registries. */
-    private final List<Integer> ports = FreePorts.find(PORT_OPTIONS.size() + 1);
+    /** One for each option, then one for the brokers' registries, and one for Connect. */
+    private final List<Integer> ports = FreePorts.find(PORT_OPTIONS.size() + 2);
 
     private Lake(Programs programs) throws IOException {
         this.programs = programs;
@@ -57,7 +59,7 @@ public final class Lake {
                 + "\nschema.registry.listener=127.0.0.{broker}:" + ports.get(PORT_OPTIONS.size()) + "\n";
     }
 
-    /** Starts a Connect worker that copies a topic of JSON to a table. */
+    /** Starts a Connect worker whose sink copies a topic of JSON to a table. */
     public Process startSink(String heap, String bootstrap, String topic, String table) throws IOException {
         Path worker = Files.writeString(directory.resolve("worker.properties"), """
                 bootstrap.servers=%s
@@ -72,31 +74,21 @@ public final class Lake {
                 offset.flush.interval.ms=500
                 consumer.max.poll.records=5000
                 """.formatted(
-                        bootstrap, FreePorts.find(1).get(0), directory.resolve("offsets")));
-        Path sink = Files.writeString(
-                directory.resolve("sink.properties"),
-                catalogProperties()
-                        + """
-                name=sink
-                connector.class=org.apache.iceberg.connect.IcebergSinkConnector
-                tasks.max=%d
-                topics=%s
-                iceberg.tables=flotilla.%s
-                iceberg.tables.auto-create-enabled=true
-                iceberg.kafka.bootstrap.servers=%s
-                iceberg.control.commit.interval-ms=%d
-                iceberg.control.commit.timeout-ms=%<d
-                iceberg.catalog.type=rest
-                iceberg.catalog.rest-metrics-reporting-enabled=false
-                iceberg.catalog.io-impl=org.apache.iceberg.aws.s3.S3FileIO
-                """.formatted(
-                                        Runtime.getRuntime().availableProcessors(),
-                                        topic,
-                                        table,
-                                        bootstrap,
-                                        COMMIT_INTERVAL_MS));
+                        bootstrap, connectPort(), directory.resolve("offsets")));
+Path sink = Files.writeString(directory.resolve("sink.properties"), sinkProperties(bootstrap, topic, table));
         return programs.startConnect(
                 "iceberg-sink", "org.apache.kafka.connect.cli.ConnectStandalone", heap, worker, sink);
+    }
+
+    /** Has the running worker copy the topic again, to another table. */
+    public void replaceSink(String bootstrap, String topic, String oldTable, String table) throws IOException {
+        Properties sink = new Properties();
+        sink.load(new StringReader(sinkProperties(bootstrap, topic, table)));
+        connector("DELETE", oldTable).getInputStream().close();
+        HttpURLConnection create = connector("PUT", table + "/config");
+        create.setDoOutput(true);
+        JSON.writeValue(create.getOutputStream(), sink);
+        create.getInputStream().close();
     }
 
     /** Returns how many rows a table has; -1 while the catalog does not return it. */
@@ -114,6 +106,31 @@ public final class Lake {
     /** Waits between two requests to the catalog. */
     public static void pause() {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+    }
+
+    private String sinkProperties(String bootstrap, String topic, String table) {
+        int tasks = Runtime.getRuntime().availableProcessors();
+        return catalogProperties() + """
+                connector.class=org.apache.iceberg.connect.IcebergSinkConnector
+                tasks.max=%d
+                topics=%s
+                name=%s
+                iceberg.tables=flotilla.%<s
+                iceberg.tables.auto-create-enabled=true
+                iceberg.kafka.bootstrap.servers=%s
+                iceberg.control.commit.interval-ms=%d
+                iceberg.control.commit.timeout-ms=%<d
+                iceberg.catalog.type=rest
+                iceberg.catalog.rest-metrics-reporting-enabled=false
+                iceberg.catalog.io-impl=org.apache.iceberg.aws.s3.S3FileIO
+                """.formatted(tasks, topic, table, bootstrap, COMMIT_INTERVAL_MS);
+    }
+
+    private HttpURLConnection connector(String method, String path) throws IOException {
+        HttpURLConnection connection = open(connectPort(), "/connectors/" + path);
+        connection.setRequestMethod(method);
+        connection.setRequestProperty("Content-Type", "application/json");
+        return connection;
     }
 
     private String catalogProperties() {
@@ -168,12 +185,18 @@ public final class Lake {
     }
 
     private InputStream get(String path) throws IOException {
-        URLConnection connection = URI.create("http://127.0.0.1:" + port("s3.port.iceberg") + "/v1/" + path)
-                .toURL()
-                .openConnection();
-        connection.setReadTimeout(TIMEOUT_MS);
-        return connection.getInputStream();
-    }
+return open(port("s3.port.iceberg"), "/v1/" + path).getInputStream();
+}
+
+private static HttpURLConnection open(int port, String path) throws IOException {
+var connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+connection.setReadTimeout(TIMEOUT_MS);
+return connection;
+}
+
+private int connectPort() {
+return ports.get(PORT_OPTIONS.size() + 1);
+}
 
     private int port(String option) {
         return ports.get(PORT_OPTIONS.indexOf(option));

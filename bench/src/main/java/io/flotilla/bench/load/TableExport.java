@@ -21,7 +21,7 @@ import java.util.function.DoubleSupplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.NullMarked;
 
-/** Copies a full topic of JSON orders to an Iceberg table, and then a steady load. */
+/** Copies a full topic of JSON orders to an Iceberg table to warm up the JVMs, then to a second table, and then a steady load. */
 @NullMarked
 public final class TableExport implements AutoCloseable {
     private static final String TOPIC = "orders";
@@ -37,9 +37,11 @@ public final class TableExport implements AutoCloseable {
     /** The id of a new registry's first schema. In a header, it leaves the value plain JSON, which Connect can read. */
     private static final byte[] SCHEMA_ID = new SchemaId.Id(1).frame(new byte[0]);
 
-    /** The first two are of the full topic, the others of the steady load. */
-    public record Figures(
-            double rowsPerSecond, double cpuSecondsPerRow, double maxDelayIntervals, double produceP99Ms) {}
+/** One copy of the full topic. */
+public record Copy(double rowsPerSecond, double cpuSecondsPerRow) {}
+
+/** The last two are of the steady load. */
+public record Figures(Copy cold, Copy warm, double maxDelayIntervals, double produceP99Ms) {}
 
     private final Target target;
     private final Lake lake;
@@ -71,9 +73,11 @@ public final class TableExport implements AutoCloseable {
     }
 
     public Figures withBrokers() throws IOException, ExecutionException {
-        setMode("schema");
-        Figures figures = measure(TOPIC, target.cluster()::cpuSeconds);
-        setMode("off");
+set("iceberg.mode=schema");
+Copy cold = awaitCopy(TOPIC, target.cluster()::cpuSeconds);
+set("iceberg.table=warm");
+Figures figures = measure(cold, "warm", target.cluster()::cpuSeconds);
+set("iceberg.mode=off");
         return figures;
     }
 
@@ -82,7 +86,10 @@ public final class TableExport implements AutoCloseable {
         target.cluster().createTopic("control-iceberg", 1);
         Process worker = lake.startSink(heap, target.cluster().bootstrap(), TOPIC, "sink");
         try {
-            return measure("sink", () -> target.cluster().cpuSeconds() + ProcessFigures.cpuSeconds(worker.pid()));
+DoubleSupplier cpuSeconds = () -> target.cluster().cpuSeconds() + ProcessFigures.cpuSeconds(worker.pid());
+Copy cold = awaitCopy("sink", cpuSeconds);
+lake.replaceSink(target.cluster().bootstrap(), TOPIC, "sink", "warm_sink");
+return measure(cold, "warm_sink", cpuSeconds);
         } finally {
             worker.destroyForcibly().onExit().join();
         }
@@ -99,20 +106,23 @@ public final class TableExport implements AutoCloseable {
         producer.close();
     }
 
-    private Figures measure(String table, DoubleSupplier cpuSeconds) throws ExecutionException {
-        long backlog = records;
+private Copy awaitCopy(String table, DoubleSupplier cpuSeconds) {
         // The time counts from the table's creation, and so leaves out the worker's start.
         long rows = awaitMoreRows(table, -1);
         Stopwatch clock = new Stopwatch();
         double cpuBefore = cpuSeconds.getAsDouble();
-        while (rows < backlog) {
+        while (rows < records) {
             rows = awaitMoreRows(table, rows);
         }
-        double rate = backlog / clock.seconds();
-        double cpu = (cpuSeconds.getAsDouble() - cpuBefore) / backlog;
+return new Copy(records / clock.seconds(), (cpuSeconds.getAsDouble() - cpuBefore) / records);
+}
+
+private Figures measure(Copy cold, String table, DoubleSupplier cpuSeconds) throws ExecutionException {
+Copy warm = awaitCopy(table, cpuSeconds);
+long backlog = records;
         CompletableFuture<Double> delay = CompletableFuture.supplyAsync(() -> maxDelaySeconds(table, backlog));
         double p99 = produceSteadily();
-        return new Figures(rate, cpu, delay.join() * 1_000 / Lake.COMMIT_INTERVAL_MS, p99);
+        return new Figures(cold, warm, delay.join() * 1_000 / Lake.COMMIT_INTERVAL_MS, p99);
     }
 
     /** At each commit, the first record that was missing before has waited longest. */
@@ -151,13 +161,13 @@ public final class TableExport implements AutoCloseable {
         return order;
     }
 
-    private void setMode(String mode) throws IOException {
+    private void set(String setting) throws IOException {
         flotilla(
                 "topic",
                 "alter",
                 TOPIC,
                 "--config",
-                "iceberg.mode=" + mode,
+                setting,
                 "-b",
                 target.cluster().bootstrap());
     }
