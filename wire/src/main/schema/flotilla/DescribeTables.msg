@@ -12,3 +12,5 @@ response
     skippedOffsets int64    # deleted before the table got them
     gapAgeMs       int64    # since it last skipped any
     problem        string   # why it is delayed; empty if it is not
+    errorRows      int64 = -1 tag 0  # exported with _error set
+    errorAgeMs     int64 = -1 tag 1  # since it last got any

@@ -22,6 +22,7 @@ response
       to            int64  # exclusive
       skipped       int64  # offsets in the range that the log no longer had
       stableOffset  int64  # the last stable offset when the export began
+      errorRows     int64  tag 0  # rows whose _error is set
     files         []File   # together they hold the ranges' records
       json          bytes  # as in Iceberg's REST protocol
     problem       string?  # why ranges are missing or end early

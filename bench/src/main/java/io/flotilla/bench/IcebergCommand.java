@@ -74,11 +74,23 @@ public final class IcebergCommand implements Callable<Integer> {
             return new Rows(
                     List.of("figure", "brokers", "Connect sink", "brokers / sink"),
                     List.of(
-                            row("thousand_rows_s", ours.cold().rowsPerSecond() / 1e3, sink.cold().rowsPerSecond() / 1e3),
-row("cpu_us_per_row", ours.cold().cpuSecondsPerRow() * 1e6, sink.cold().cpuSecondsPerRow() * 1e6),
-row("warm_thousand_rows_s", ours.warm().rowsPerSecond() / 1e3, sink.warm().rowsPerSecond() / 1e3),
-row("warm_cpu_us_per_row", ours.warm().cpuSecondsPerRow() * 1e6, sink.warm().cpuSecondsPerRow() * 1e6),
-row("max_delay_in_intervals", ours.maxDelayIntervals(), sink.maxDelayIntervals()),
+                            row(
+                                    "thousand_rows_s",
+                                    ours.cold().rowsPerSecond() / 1e3,
+                                    sink.cold().rowsPerSecond() / 1e3),
+                            row(
+                                    "cpu_us_per_row",
+                                    ours.cold().cpuSecondsPerRow() * 1e6,
+                                    sink.cold().cpuSecondsPerRow() * 1e6),
+                            row(
+                                    "warm_thousand_rows_s",
+                                    ours.warm().rowsPerSecond() / 1e3,
+                                    sink.warm().rowsPerSecond() / 1e3),
+                            row(
+                                    "warm_cpu_us_per_row",
+                                    ours.warm().cpuSecondsPerRow() * 1e6,
+                                    sink.warm().cpuSecondsPerRow() * 1e6),
+                            row("max_delay_in_intervals", ours.maxDelayIntervals(), sink.maxDelayIntervals()),
                             row("produce_p99_ms", ours.produceP99Ms(), sink.produceP99Ms()),
                             row(
                                     "produce_p99_vs_no_table",

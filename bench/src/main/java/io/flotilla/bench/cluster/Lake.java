@@ -75,7 +75,7 @@ public final class Lake {
                 consumer.max.poll.records=5000
                 """.formatted(
                         bootstrap, connectPort(), directory.resolve("offsets")));
-Path sink = Files.writeString(directory.resolve("sink.properties"), sinkProperties(bootstrap, topic, table));
+        Path sink = Files.writeString(directory.resolve("sink.properties"), sinkProperties(bootstrap, topic, table));
         return programs.startConnect(
                 "iceberg-sink", "org.apache.kafka.connect.cli.ConnectStandalone", heap, worker, sink);
     }
@@ -185,18 +185,19 @@ Path sink = Files.writeString(directory.resolve("sink.properties"), sinkProperti
     }
 
     private InputStream get(String path) throws IOException {
-return open(port("s3.port.iceberg"), "/v1/" + path).getInputStream();
-}
+        return open(port("s3.port.iceberg"), "/v1/" + path).getInputStream();
+    }
 
-private static HttpURLConnection open(int port, String path) throws IOException {
-var connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
-connection.setReadTimeout(TIMEOUT_MS);
-return connection;
-}
+    private static HttpURLConnection open(int port, String path) throws IOException {
+        var connection = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+        connection.setReadTimeout(TIMEOUT_MS);
+        return connection;
+    }
 
-private int connectPort() {
-return ports.get(PORT_OPTIONS.size() + 1);
-}
+    private int connectPort() {
+        return ports.get(PORT_OPTIONS.size() + 1);
+    }
 
     private int port(String option) {
         return ports.get(PORT_OPTIONS.indexOf(option));

@@ -37,11 +37,11 @@ public final class TableExport implements AutoCloseable {
     /** The id of a new registry's first schema. In a header, it leaves the value plain JSON, which Connect can read. */
     private static final byte[] SCHEMA_ID = new SchemaId.Id(1).frame(new byte[0]);
 
-/** One copy of the full topic. */
-public record Copy(double rowsPerSecond, double cpuSecondsPerRow) {}
+    /** One copy of the full topic. */
+    public record Copy(double rowsPerSecond, double cpuSecondsPerRow) {}
 
-/** The last two are of the steady load. */
-public record Figures(Copy cold, Copy warm, double maxDelayIntervals, double produceP99Ms) {}
+    /** The last two are of the steady load. */
+    public record Figures(Copy cold, Copy warm, double maxDelayIntervals, double produceP99Ms) {}
 
     private final Target target;
     private final Lake lake;
@@ -73,11 +73,11 @@ public record Figures(Copy cold, Copy warm, double maxDelayIntervals, double pro
     }
 
     public Figures withBrokers() throws IOException, ExecutionException {
-set("iceberg.mode=schema");
-Copy cold = awaitCopy(TOPIC, target.cluster()::cpuSeconds);
-set("iceberg.table=warm");
-Figures figures = measure(cold, "warm", target.cluster()::cpuSeconds);
-set("iceberg.mode=off");
+        set("iceberg.mode=schema");
+        Copy cold = awaitCopy(TOPIC, target.cluster()::cpuSeconds);
+        set("iceberg.table=warm");
+        Figures figures = measure(cold, "warm", target.cluster()::cpuSeconds);
+        set("iceberg.mode=off");
         return figures;
     }
 
@@ -86,10 +86,10 @@ set("iceberg.mode=off");
         target.cluster().createTopic("control-iceberg", 1);
         Process worker = lake.startSink(heap, target.cluster().bootstrap(), TOPIC, "sink");
         try {
-DoubleSupplier cpuSeconds = () -> target.cluster().cpuSeconds() + ProcessFigures.cpuSeconds(worker.pid());
-Copy cold = awaitCopy("sink", cpuSeconds);
-lake.replaceSink(target.cluster().bootstrap(), TOPIC, "sink", "warm_sink");
-return measure(cold, "warm_sink", cpuSeconds);
+            DoubleSupplier cpuSeconds = () -> target.cluster().cpuSeconds() + ProcessFigures.cpuSeconds(worker.pid());
+            Copy cold = awaitCopy("sink", cpuSeconds);
+            lake.replaceSink(target.cluster().bootstrap(), TOPIC, "sink", "warm_sink");
+            return measure(cold, "warm_sink", cpuSeconds);
         } finally {
             worker.destroyForcibly().onExit().join();
         }
@@ -106,7 +106,7 @@ return measure(cold, "warm_sink", cpuSeconds);
         producer.close();
     }
 
-private Copy awaitCopy(String table, DoubleSupplier cpuSeconds) {
+    private Copy awaitCopy(String table, DoubleSupplier cpuSeconds) {
         // The time counts from the table's creation, and so leaves out the worker's start.
         long rows = awaitMoreRows(table, -1);
         Stopwatch clock = new Stopwatch();
@@ -114,12 +114,12 @@ private Copy awaitCopy(String table, DoubleSupplier cpuSeconds) {
         while (rows < records) {
             rows = awaitMoreRows(table, rows);
         }
-return new Copy(records / clock.seconds(), (cpuSeconds.getAsDouble() - cpuBefore) / records);
-}
+        return new Copy(records / clock.seconds(), (cpuSeconds.getAsDouble() - cpuBefore) / records);
+    }
 
-private Figures measure(Copy cold, String table, DoubleSupplier cpuSeconds) throws ExecutionException {
-Copy warm = awaitCopy(table, cpuSeconds);
-long backlog = records;
+    private Figures measure(Copy cold, String table, DoubleSupplier cpuSeconds) throws ExecutionException {
+        Copy warm = awaitCopy(table, cpuSeconds);
+        long backlog = records;
         CompletableFuture<Double> delay = CompletableFuture.supplyAsync(() -> maxDelaySeconds(table, backlog));
         double p99 = produceSteadily();
         return new Figures(cold, warm, delay.join() * 1_000 / Lake.COMMIT_INTERVAL_MS, p99);

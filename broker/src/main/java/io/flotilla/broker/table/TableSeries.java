@@ -20,10 +20,14 @@ public record TableSeries(Tables tables) implements SeriesSource {
             "flotilla_iceberg_skipped_offsets", "Offsets that were deleted before the table got them", "topic");
     private static final Family GAP_AGE =
             Family.gauge("flotilla_iceberg_gap_age_seconds", "Time since the table last skipped offsets", "topic");
+    private static final Family ERROR_ROWS =
+            Family.gauge("flotilla_iceberg_error_rows", "Rows whose value could not be fully decoded", "topic");
+    private static final Family ERROR_AGE =
+            Family.gauge("flotilla_iceberg_error_age_seconds", "Time since the table last got an error row", "topic");
 
     @Override
     public List<Family> families() {
-        return List.of(DELAYED, LAG_RECORDS, LAG_SECONDS, SKIPPED, GAP_AGE);
+        return List.of(DELAYED, LAG_RECORDS, LAG_SECONDS, SKIPPED, GAP_AGE, ERROR_ROWS, ERROR_AGE);
     }
 
     @Override
@@ -34,6 +38,8 @@ public record TableSeries(Tables tables) implements SeriesSource {
             addIfKnown(samples, LAG_SECONDS, Math.floorDiv(table.lagMs(), 1_000), table.topic());
             addIfKnown(samples, SKIPPED, table.skippedOffsets(), table.topic());
             addIfKnown(samples, GAP_AGE, Math.floorDiv(table.gapAgeMs(), 1_000), table.topic());
+            addIfKnown(samples, ERROR_ROWS, table.errorRows(), table.topic());
+            addIfKnown(samples, ERROR_AGE, Math.floorDiv(table.errorAgeMs(), 1_000), table.topic());
         }
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param lagRecords stable offsets that the table lacks, in all partitions
  * @param caughtUpMs the table has every record that was stable at this time
  * @param skippedOffsets offsets that were deleted before the table got them, since the table began
+ * @param errorRows rows whose value could not be fully decoded
  * @param problem why the table does not advance, or null
  */
 public record TableStatus(
@@ -17,4 +18,6 @@ public record TableStatus(
         long caughtUpMs,
         long skippedOffsets,
         long lastGapMs,
+        long errorRows,
+        long lastErrorMs,
         @Nullable String problem) {}

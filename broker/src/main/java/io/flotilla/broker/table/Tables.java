@@ -102,7 +102,7 @@ public final class Tables implements TableHost {
             String problem = metadata.get().featureSupport(config.nodeId()).writesTables()
                     ? ""
                     : "Broker " + config.nodeId() + " has no catalog. Set iceberg.catalog.uri, or iceberg.mode=off";
-            return new Table(topic.name(), table, -1, -1, -1, -1, problem);
+            return new Table(topic.name(), table, -1, -1, -1, -1, problem, -1, -1);
         }
         TableStatus status = report.status();
         return new Table(
@@ -112,7 +112,9 @@ public final class Tables implements TableHost {
                 ageMs(status.caughtUpMs()),
                 status.skippedOffsets(),
                 ageMs(status.lastGapMs()),
-                problem(report));
+                problem(report),
+                status.errorRows(),
+                ageMs(status.lastErrorMs()));
     }
 
     private boolean commitsHere(TopicInfo topic) {

@@ -53,7 +53,8 @@ class VerifyTableCommandTest extends CommandFixture {
                             .errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code())
                             .build());
             kafka.on(ApiKey.DESCRIBE_TABLES, DescribeTablesRequest.class, request -> DescribeTablesResponse.builder()
-                    .tables(List.of(new DescribeTablesResponse.Table("orders", "flotilla.orders", 0, 0, 0, -1, "")))
+                    .tables(List.of(
+                            new DescribeTablesResponse.Table("orders", "flotilla.orders", 0, 0, 0, -1, "", 0, -1)))
                     .build());
             kafka.on(ApiKey.VERIFY_TABLE, VerifyTableRequest.class, request -> VerifyTableResponse.builder()
                     .nextOffset(10)

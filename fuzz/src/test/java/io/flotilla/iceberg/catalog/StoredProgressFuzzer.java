@@ -24,7 +24,7 @@ public final class StoredProgressFuzzer {
 
     /** An input has a line {@code NAME=VALUE} for each of the table's properties. */
     public static List<byte[]> seeds() {
-        Progress progress = new Progress(new UUID(1, 2), List.of(Progress.LOG_START, 0L, Long.MAX_VALUE), 3, 4);
+        Progress progress = new Progress(new UUID(1, 2), List.of(Progress.LOG_START, 0L, Long.MAX_VALUE), 3, 4, 5, 6);
         return List.of(StoredProgress.properties(progress, 0).entrySet().stream()
                 .map(Object::toString)
                 .collect(joining("\n"))

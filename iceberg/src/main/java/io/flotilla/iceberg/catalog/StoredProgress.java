@@ -21,6 +21,10 @@ public final class StoredProgress {
     private static final String SKIPPED_OFFSETS = "flotilla.skipped-offsets";
     private static final String LAST_GAP_MS = "flotilla.last-gap-ms";
 
+    // Release 0.4.0 does not write these two.
+    private static final String ERROR_ROWS = "flotilla.error-rows";
+    private static final String LAST_ERROR_MS = "flotilla.last-error-ms";
+
     /** Of the snapshot that the values were written with; 0 in a new table. */
     private static final String SEQUENCE_NUMBER = "flotilla.sequence-number";
 
@@ -42,7 +46,9 @@ public final class StoredProgress {
                             .map(Long::valueOf)
                             .toList(),
                     Long.parseLong(get(stored, SKIPPED_OFFSETS)),
-                    Long.parseLong(get(stored, LAST_GAP_MS)));
+                    Long.parseLong(get(stored, LAST_GAP_MS)),
+                    Long.parseLong(stored.getOrDefault(ERROR_ROWS, "0")),
+                    Long.parseLong(stored.getOrDefault(LAST_ERROR_MS, "-1")));
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException("The table's flotilla.* properties are malformed" + ADVICE, e);
         }
@@ -78,7 +84,9 @@ public final class StoredProgress {
                 TOPIC_ID, progress.topicId().toString(),
                 OFFSETS, progress.offsets().stream().map(String::valueOf).collect(joining(",")),
                 SKIPPED_OFFSETS, Long.toString(progress.skippedOffsets()),
-                LAST_GAP_MS, Long.toString(progress.lastGapMs()));
+                LAST_GAP_MS, Long.toString(progress.lastGapMs()),
+                ERROR_ROWS, Long.toString(progress.errorRows()),
+                LAST_ERROR_MS, Long.toString(progress.lastErrorMs()));
     }
 
     static Map<String, String> properties(Progress progress, long sequenceNumber) {

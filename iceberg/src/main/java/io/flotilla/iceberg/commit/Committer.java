@@ -96,7 +96,15 @@ public final class Committer {
 
     /** Call between steps. */
     public TableStatus status() {
-        return new TableStatus(target.table(), lag, caughtUpMs, known.skippedOffsets(), known.lastGapMs(), problem);
+        return new TableStatus(
+                target.table(),
+                lag,
+                caughtUpMs,
+                known.skippedOffsets(),
+                known.lastGapMs(),
+                known.errorRows(),
+                known.lastErrorMs(),
+                problem);
     }
 
     /** Starts no further commit. One that has begun may still succeed. */

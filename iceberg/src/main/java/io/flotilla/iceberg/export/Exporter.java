@@ -170,6 +170,7 @@ public final class Exporter {
         private long next;
 
         private long skipped;
+        private long errorRows;
 
         /** Whether the writer was full before the last read's last record. */
         private boolean cutShort;
@@ -204,17 +205,17 @@ public final class Exporter {
             if (isFull()) {
                 cutShort = true;
                 next = record.offset();
-            } else {
-                writer().write(partition, record);
+            } else if (!writer().write(partition, record)) {
+                errorRows++;
             }
         }
 
         Range copied() {
-            return new Range(partition, from, next, skipped, end);
+            return new Range(partition, from, next, skipped, end, errorRows);
         }
 
         Range empty() {
-            return new Range(partition, from, from, 0, end);
+            return new Range(partition, from, from, 0, end, 0);
         }
     }
 }

@@ -13,8 +13,11 @@ import java.util.UUID;
  * @param offsets by partition, the first offset that the table lacks, or {@link #LOG_START}
  * @param skippedOffsets how many offsets the log deleted before they were exported, in the table's whole life
  * @param lastGapMs when the table last skipped any, since the epoch; -1 if never
+ * @param errorRows how many rows were exported with an error
+ * @param lastErrorMs when the table last got any, since the epoch; -1 if never
  */
-public record Progress(UUID topicId, List<Long> offsets, long skippedOffsets, long lastGapMs) {
+public record Progress(
+        UUID topicId, List<Long> offsets, long skippedOffsets, long lastGapMs, long errorRows, long lastErrorMs) {
     /** The offset of a partition before its first export. */
     public static final long LOG_START = -1;
 
@@ -24,7 +27,7 @@ public record Progress(UUID topicId, List<Long> offsets, long skippedOffsets, lo
 
     /** The progress of a new table. */
     public static Progress initial(UUID topicId, int partitions) {
-        return new Progress(topicId, Collections.nCopies(partitions, LOG_START), 0, -1);
+        return new Progress(topicId, Collections.nCopies(partitions, LOG_START), 0, -1, 0, -1);
     }
 
     /** The first offset that the table lacks, or {@link #LOG_START}. A partition that is newer than the table starts at 0. */
@@ -36,6 +39,7 @@ public record Progress(UUID topicId, List<Long> offsets, long skippedOffsets, lo
     public Optional<Progress> after(List<Range> ranges, long nowMs) {
         List<Long> next = new ArrayList<>(offsets);
         long skipped = 0;
+        long errors = 0;
         for (Range range : ranges) {
             if (range.to() == range.from()) {
                 continue;
@@ -48,7 +52,14 @@ public record Progress(UUID topicId, List<Long> offsets, long skippedOffsets, lo
             }
             next.set(range.partition(), range.to());
             skipped += range.skipped();
+            errors += range.errorRows();
         }
-        return Optional.of(new Progress(topicId, next, skippedOffsets + skipped, skipped > 0 ? nowMs : lastGapMs));
+        return Optional.of(new Progress(
+                topicId,
+                next,
+                skippedOffsets + skipped,
+                skipped > 0 ? nowMs : lastGapMs,
+                errorRows + errors,
+                errors > 0 ? nowMs : lastErrorMs));
     }
 }

@@ -166,8 +166,12 @@ public final class TableLayout {
         return metadata(row).get(OFFSET_AT, Long.class);
     }
 
+    boolean hasError(StructLike row) {
+        return row.get(errorAt, Object.class) != null;
+    }
+
     boolean isDecoded(StructLike row) {
-        return row.get(errorAt, Object.class) == null && metadata(row).get(SCHEMA_ID_AT, Object.class) != null;
+        return !hasError(row) && metadata(row).get(SCHEMA_ID_AT, Object.class) != null;
     }
 
     /** Returns what a row holds of its record without the help of a schema. */

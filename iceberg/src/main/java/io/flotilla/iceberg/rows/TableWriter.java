@@ -61,8 +61,8 @@ public final class TableWriter implements AutoCloseable {
         adoptLayout();
     }
 
-    /** Keeps no reference to the record. */
-    public void write(int partition, Record record) {
+    /** Writes a row, and returns false if it is an error row. Keeps no reference to the record. */
+    public boolean write(int partition, Record record) {
         Row row = mapper.toRow(partition, record);
         try {
             if (mapper.layout() != layout) {
@@ -70,6 +70,7 @@ public final class TableWriter implements AutoCloseable {
                 adoptLayout();
             }
             place(row);
+            return !layout.hasError(row);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

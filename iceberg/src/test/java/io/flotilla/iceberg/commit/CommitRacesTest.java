@@ -255,7 +255,7 @@ final class CommitRacesTest {
                     .build();
             List<File> files = List.of(
                     new File(ContentFileParser.toJson(file, TableLayout.spec()).getBytes(UTF_8)));
-            Export export = new Export(0, List.of(new Range(0, from, logEnd, 0, logEnd)), files, null);
+            Export export = new Export(0, List.of(new Range(0, from, logEnd, 0, logEnd, 0)), files, null);
             return CompletableFuture.completedFuture(new ExportTableResponse((short) 0, null, false, List.of(export)));
         }
     }

@@ -139,7 +139,7 @@ final class CommitSeedsTest {
             job.offsets().forEach((partition, from) -> {
                 long end = ends.get(partition);
                 long to = fails() ? from : Math.min(end, from + 1 + random.nextInt(50));
-                ranges.add(new Range(partition, from, to, 0, end));
+                ranges.add(new Range(partition, from, to, 0, end, 0));
                 if (to > from) {
                     files.add(new File(
                             (job.tableId() + " " + partition + " " + Math.max(0, from) + " " + to).getBytes(UTF_8)));
