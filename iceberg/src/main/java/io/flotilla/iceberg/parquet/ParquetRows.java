@@ -50,10 +50,16 @@ public final class ParquetRows {
      * @param filter skips row groups that cannot match it; the rows of all others are passed on, whether or not they match
      */
     public static void read(InputFile file, Schema schema, Expression filter, Consumer<StructLike> rows) {
+        read(file, schema, Map.of(), filter, rows);
+    }
+
+    /** Also takes the values that the rows inherit from the file's manifest, by field id. */
+    public static void read(
+            InputFile file, Schema schema, Map<Integer, ?> inherited, Expression filter, Consumer<StructLike> rows) {
         try (SeekableInputStream in = file.newStream()) {
             ParquetMetadata footer = footer(in, file.getLength());
             MessageType type = footer.getFileMetaData().getSchema();
-            ParquetValueReader<StructLike> reader = InternalReader.create(schema, type);
+            ParquetValueReader<StructLike> reader = InternalReader.create(schema, type, inherited);
             ParquetMetricsRowGroupFilter groups = new ParquetMetricsRowGroupFilter(schema, filter, false);
             long firstRow = 0;
             for (BlockMetaData group : footer.getBlocks()) {
@@ -69,6 +75,15 @@ public final class ParquetRows {
             throw unreadable(file, e);
         } catch (UncheckedIOException e) {
             throw unreadable(file, requireNonNull(e.getCause()));
+        }
+    }
+
+    /** Returns the keys and values that the writer put into the footer. It blocks. */
+    public static Map<String, String> properties(InputFile file) {
+        try (SeekableInputStream in = file.newStream()) {
+            return footer(in, file.getLength()).getFileMetaData().getKeyValueMetaData();
+        } catch (IOException e) {
+            throw unreadable(file, e);
         }
     }
 

@@ -7,7 +7,6 @@ import java.util.List;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.MetricsConfig;
-import org.apache.iceberg.PartitionKey;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
@@ -29,7 +28,7 @@ final class RollingFiles {
     private static final int SIZE_CHECKS_PER_ROW_GROUP = 16;
 
     /** What all rows of a file have in common. */
-    record Destination(Schema schema, PartitionSpec spec, PartitionKey partition) {}
+    record Destination(Schema schema, PartitionSpec spec, StructLike partition) {}
 
     private record OpenFile(ParquetAppender appender, DataWriter<StructLike> writer) {}
 
@@ -50,6 +49,7 @@ final class RollingFiles {
         this.table = table;
         this.factory = OutputFileFactory.builderFor(table, 0, 0)
                 .format(FileFormat.PARQUET)
+                .suffix(OwnFiles.of(table).mark())
                 .build();
         this.memoryBytes = memoryBytes;
         this.targetBytes = PropertyUtil.propertyAsLong(
@@ -59,7 +59,7 @@ final class RollingFiles {
     }
 
     /** The caller must call {@link #endFile} before it changes the destination. */
-    void write(Destination destination, Row row) throws IOException {
+    void write(Destination destination, StructLike row) throws IOException {
         if (open == null) {
             open = create(destination);
             largestRowBytes = 0;

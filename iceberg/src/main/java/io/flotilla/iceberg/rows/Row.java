@@ -65,6 +65,10 @@ final class Row implements StructLike {
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 bytes += 64 + heapBytes(entry.getKey()) + heapBytes(entry.getValue());
             }
+        } else if (value instanceof StructLike struct) {
+            for (int i = 0; i < struct.size(); i++) {
+                bytes += heapBytes(struct.get(i, Object.class));
+            }
         }
         return bytes;
     }
