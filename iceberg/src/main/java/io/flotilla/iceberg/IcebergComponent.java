@@ -110,7 +110,7 @@ final class IcebergComponent implements Component {
             return null;
         }
         String table = settings.tableName(topic.name(), core.config().get(IcebergProperties.NAMESPACE));
-        return new Target(topic.id(), topic.name(), table, settings.mode() == IcebergTopic.Mode.SCHEMA);
+        return new Target(topic.id(), topic.name(), table, settings);
     }
 
     private void update(UUID topicId, @Nullable Target target) {

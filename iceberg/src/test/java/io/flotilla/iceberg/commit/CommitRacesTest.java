@@ -3,6 +3,7 @@ package io.flotilla.iceberg.commit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.iceberg.catalog.CatalogClient;
 import io.flotilla.iceberg.catalog.CatalogServer;
 import io.flotilla.iceberg.progress.Progress;
@@ -16,6 +17,7 @@ import io.flotilla.wire.message.ExportTableResponse.Range;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -222,7 +224,7 @@ final class CommitRacesTest {
 
     private Committer committer() {
         return new Committer(
-                new Target(topicId, "orders", TABLE, false),
+                new Target(topicId, "orders", TABLE, IcebergTopic.of(Map.of())),
                 new OneLeader(),
                 new Committer.Context(
                         client, Runnable::run, new ManualClock(), 1000, maxMetadataBytes, Throwable::toString));

@@ -3,6 +3,7 @@ package io.flotilla.iceberg.commit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.iceberg.export.Job;
 import io.flotilla.iceberg.export.Jobs;
 import io.flotilla.iceberg.progress.Progress;
@@ -15,6 +16,7 @@ import io.flotilla.wire.message.ExportTableResponse.Range;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.UUID;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * late, leaders move, brokers restart, and the user adds partitions, rolls the table back or drops it.
  */
 final class CommitSeedsTest {
-    private static final Target TARGET = new Target(new UUID(1, 1), "orders", "lake.orders", false);
+    private static final Target TARGET = new Target(new UUID(1, 1), "orders", "lake.orders", IcebergTopic.of(Map.of()));
     private static final int BROKERS = 3;
 
     @Test

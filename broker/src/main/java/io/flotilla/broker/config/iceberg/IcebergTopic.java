@@ -13,7 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param table as the user set it; empty for the default
  */
-public record IcebergTopic(Mode mode, String table, long holdMs, long holdBytes) {
+public record IcebergTopic(
+        Mode mode,
+        String table,
+        long holdMs,
+        long holdBytes,
+        Partitioning partitioning,
+        Upkeep upkeep,
+        String defaultSchema,
+        String continueCode) {
     private static final int MAX_NAME_CHARS = 255;
 
     public static final Property<String> MODE = Property.oneOf("iceberg.mode", "off", "raw", "schema")
@@ -39,7 +47,46 @@ public record IcebergTopic(Mode mode, String table, long holdMs, long holdBytes)
             .doc(
                     "How many bytes of a partition may wait for the table, rounded up to segments. Beyond that, the oldest stop waiting.");
 
-    public static final List<String> NAMES = List.of(MODE.name(), TABLE.name(), HOLD_MS.name(), HOLD_BYTES.name());
+    public static final Property<String> PARTITIONING = Property.oneOf(
+                    "iceberg.partitioning", "auto", "none", "day", "month", "year")
+            .byDefault("auto")
+            .doc(
+                    "Partitions a new table. day, month, year: by the added column `_day`. auto: by the day of `_kafka.timestamp`, or like day in AWS's catalogs.");
+
+    public static final Property<String> UPKEEP = Property.oneOf("iceberg.upkeep", "auto", "on", "off")
+            .byDefault("auto")
+            .doc(
+                    "Whether brokers expire the table's snapshots and merge its files. auto: if the table has the property `flotilla.upkeep=true`.");
+
+    public static final Property<String> DEFAULT_SCHEMA = matching(
+                    "iceberg.default.schema", "[\\w.]{0,255}", "latest, or the full name of a Protobuf message")
+            .doc(
+                    "Decodes JSON and Protobuf values without a schema id by the latest schema of the subject TOPIC-value. Empty: they become error rows.");
+
+    public static final Property<String> CONTINUE = matching(
+                    "iceberg.continue", "([0-9a-f]{8})?", "the code that flotilla topic describe shows")
+            .doc("Continues a table that stopped after a restore or a forced recovery.");
+
+    public static final List<Property<?>> SINCE_FORMAT_6 = List.of(PARTITIONING, UPKEEP, DEFAULT_SCHEMA, CONTINUE);
+
+    public static final List<String> NAMES = Stream.concat(
+                    Stream.of(MODE, TABLE, HOLD_MS, HOLD_BYTES), SINCE_FORMAT_6.stream())
+            .map(Property::name)
+            .toList();
+
+    public enum Partitioning {
+        AUTO,
+        NONE,
+        DAY,
+        MONTH,
+        YEAR
+    }
+
+    public enum Upkeep {
+        AUTO,
+        ON,
+        OFF
+    }
 
     public enum Mode {
         OFF,
@@ -53,7 +100,11 @@ public record IcebergTopic(Mode mode, String table, long holdMs, long holdBytes)
                 Mode.valueOf(value(MODE, topic).toUpperCase(Locale.ROOT)),
                 value(TABLE, topic),
                 value(HOLD_MS, topic),
-                value(HOLD_BYTES, topic));
+                value(HOLD_BYTES, topic),
+                Partitioning.valueOf(value(PARTITIONING, topic).toUpperCase(Locale.ROOT)),
+                Upkeep.valueOf(value(UPKEEP, topic).toUpperCase(Locale.ROOT)),
+                value(DEFAULT_SCHEMA, topic),
+                value(CONTINUE, topic));
     }
 
     /** Whether a new topic with this unchecked setting would have a table, or name one. */
@@ -77,6 +128,16 @@ public record IcebergTopic(Mode mode, String table, long holdMs, long holdBytes)
     private static <T> T value(Property<T> property, Map<String, String> topic) {
         String text = topic.get(property.name());
         return text == null ? property.defaultValue() : property.parse(text);
+    }
+
+    private static Property.Draft<String> matching(String name, String pattern, String allowed) {
+        return Property.parsed(name, ValueType.STRING, allowed, text -> {
+                    if (!text.matches(pattern)) {
+                        throw new IllegalArgumentException("'" + text + "' is not allowed; must be " + allowed);
+                    }
+                    return text;
+                })
+                .byDefault("");
     }
 
     static Property.Draft<String> dottedName(String name, boolean mayBeEmpty) {

@@ -377,6 +377,10 @@ public final class TopicProperties {
     public static final TopicProperty<String> ICEBERG_TABLE = effective(IcebergTopic.TABLE);
     public static final TopicProperty<Long> ICEBERG_HOLD_MS = effective(IcebergTopic.HOLD_MS);
     public static final TopicProperty<Long> ICEBERG_HOLD_BYTES = effective(IcebergTopic.HOLD_BYTES);
+    public static final TopicProperty<String> ICEBERG_PARTITIONING = effective(IcebergTopic.PARTITIONING);
+    public static final TopicProperty<String> ICEBERG_UPKEEP = effective(IcebergTopic.UPKEEP);
+    public static final TopicProperty<String> ICEBERG_DEFAULT_SCHEMA = effective(IcebergTopic.DEFAULT_SCHEMA);
+    public static final TopicProperty<String> ICEBERG_CONTINUE = effective(IcebergTopic.CONTINUE);
 
     private static final List<TopicProperty<?>> TABLE = List.of(
             CLEANUP_POLICY,
@@ -429,7 +433,11 @@ public final class TopicProperties {
             ICEBERG_MODE,
             ICEBERG_TABLE,
             ICEBERG_HOLD_MS,
-            ICEBERG_HOLD_BYTES);
+            ICEBERG_HOLD_BYTES,
+            ICEBERG_PARTITIONING,
+            ICEBERG_UPKEEP,
+            ICEBERG_DEFAULT_SCHEMA,
+            ICEBERG_CONTINUE);
 
     private static final SortedMap<String, TopicProperty<?>> BY_NAME = byName();
 

@@ -14,6 +14,7 @@ import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.properties.UnlistedTopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.IgnoredSettings;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
@@ -64,9 +65,11 @@ public final class NewSettings {
             GroupKeys.SHARE_MAX_BACKOFF_MS.name(),
             GroupKeys.SHARE_DELAY_MS.name());
 
-    private static final Set<String> SINCE_FORMAT_6 = Stream.concat(
+    private static final Set<String> SINCE_FORMAT_6 = Stream.of(
+                    IcebergTopic.SINCE_FORMAT_6.stream().map(Property::name),
                     Stream.of(ImplicitSettings.NAME, LogProperties.TOPIC_RULES.name()),
                     UnlistedTopicProperties.OF_KAFKA_3.stream().map(TopicProperty::name))
+            .flatMap(names -> names)
             .collect(Collectors.toUnmodifiableSet());
 
     private final ConfigResource resource;
@@ -83,10 +86,10 @@ public final class NewSettings {
         for (String name : values.keySet()) {
             if (SINCE_FORMAT_4.contains(name) || name.endsWith(GroupKeys.ASSIGNOR_OFFLOAD)) {
                 Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_4, features);
-            } else if (SINCE_FORMAT_5.contains(name) || IcebergTopic.NAMES.contains(name)) {
-                Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_5, features);
             } else if (SINCE_FORMAT_6.contains(name)) {
                 Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_6, features);
+            } else if (SINCE_FORMAT_5.contains(name) || IcebergTopic.NAMES.contains(name)) {
+                Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_5, features);
             } else if (name.equals(LogProperties.CLEANUP_PAUSED.name())) {
                 Refusal.unlessFormat(name, FormatGate.CLEANUP_PAUSE, features);
             } else if (name.equals(BrokerProperties.DEFAULT_REPLICATION_FACTOR.name())) {
