@@ -22,6 +22,8 @@ data SavedOffsets versions 0 flexible 0+
     partition        int32
     offset           int64
     metadata         string
+    rewind           int64 tag 0   # how far a restore moves it back, because the store may lack the output for these offsets
+    rewoundMetadata  string tag 1  # the metadata at that offset
   savedMs            int64 tag 0
 
 # The part of the cluster metadata that does not depend on brokers. Since format version 5.

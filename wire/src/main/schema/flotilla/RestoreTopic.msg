@@ -9,6 +9,8 @@ request
   dryRun             bool
   withShareGroups    bool  tag 0
   beforeRecovery     bool  tag 1   # prefer the copies that forced recoveries have superseded
+  newestOffsets      bool  tag 2   # do not rewind groups to the saved records
+  keepExpired        bool  tag 3   # set retention.ms=-1
 response
   errorCode          int16
   errorMessage       string? = null
@@ -18,13 +20,15 @@ response
     endOffset        int64
     maxTimestamp     int64         # -1 without records
     bytes            int64
-    missingObjects   int32         # gone from the store, between objects that are there
+    missingObjects   int32         # gone from the store
     problems         []string tag 0  # name missing objects; once a copied partition has a leader, corrupt ones too
-    warnings         []string tag 1  # name missing objects before the start, which retention may have deleted
+    warnings         []string tag 1  # only from 0.4.0: name missing objects before the start
   offsets            []Offset      # for the caller to commit; none is beyond its partition's end
     group            string
     partition        int32
     offset           int64
     metadata         string
     shared           bool  tag 0   # the start offset of a share group; sent only on request
+    repeated         int64 tag 1   # how many offsets the group processes again
+    skipped          int64 tag 2   # how many more it should, which were deleted
   offsetProblems     []string tag 10  # saved offsets that cannot be read

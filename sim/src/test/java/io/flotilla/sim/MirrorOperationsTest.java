@@ -190,8 +190,8 @@ class MirrorOperationsTest extends MirrorScenario {
         MetadataImage lost = cluster.image(1);
         STANDBY.forEach(id -> cluster.broker(id).losePower());
         startOld();
-        RestoreTopicRequest restore =
-                new RestoreTopicRequest("t", lost.clusterId(), lost.topic("t").id(), (short) 1, false, true, false);
+        RestoreTopicRequest restore = new RestoreTopicRequest(
+                "t", lost.clusterId(), lost.topic("t").id(), (short) 1, false, true, false, false, false);
         assertThat(cluster.await(cluster.call(OLD, restore, 0, RestoreTopicResponse.class, answer -> answer))
                         .errorMessage())
                 .isNull();

@@ -26,6 +26,7 @@ import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.CreateAclsRequest;
@@ -51,6 +52,7 @@ import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
+import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
@@ -61,6 +63,7 @@ import io.flotilla.wire.message.EndTxnRequest;
 import io.flotilla.wire.message.ExplainAccessRequest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FindCoordinatorRequest;
+import io.flotilla.wire.message.FinishRestoreRequest;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.HeartbeatRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
@@ -709,6 +712,18 @@ final class RequiredRights {
                 row(
                         "RestoreCluster",
                         (topic, version) -> RestoreClusterRequest.builder().build(),
+                        cluster(ALTER)),
+                row(
+                        "DescribeSavedTopic",
+                        (topic, version) -> DescribeSavedTopicRequest.builder().build(),
+                        cluster(ALTER)),
+                row(
+                        "CheckRestore",
+                        (topic, version) -> CheckRestoreRequest.builder().build(),
+                        cluster(ALTER)),
+                row(
+                        "FinishRestore",
+                        (topic, version) -> FinishRestoreRequest.builder().build(),
                         cluster(ALTER)),
                 row(
                         "RestoreSchemas",

@@ -153,7 +153,7 @@ class RestoredCopyTest {
         store.objects().remove(missing.copyKey());
         store.objects().get(corrupt.copyKey())[100] ^= 1;
 
-        assertThat(restore(source.origin)).singleElement().asString().contains(missing.copyKey() + " is missing");
+        assertThat(restore(source.origin)).hasSize(2).first().asString().contains(missing.copyKey() + " is missing");
         assertThat(restored())
                 .isEqualTo(records.stream()
                         .filter(record -> {
@@ -163,7 +163,7 @@ class RestoredCopyTest {
                                     && (offset < corrupt.baseOffset() || offset > corrupt.baseOffset() + 1);
                         })
                         .toList());
-        assertThat(restore(source.origin)).hasSize(2).last().asString().contains(corrupt.copyKey() + " fails its CRC");
+        assertThat(restore(source.origin)).hasSize(3).last().asString().contains(corrupt.copyKey() + " fails its CRC");
     }
 
     @Test

@@ -75,8 +75,8 @@ class RestoredPartitionTest {
     }
 
     private CompletableFuture<RestoreTopicResponse> restore(boolean dryRun) {
-        RestoreTopicRequest request =
-                new RestoreTopicRequest("orders", "lost", SOURCE.topicId(), (short) -1, dryRun, true, false);
+        RestoreTopicRequest request = new RestoreTopicRequest(
+                "orders", "lost", SOURCE.topicId(), (short) -1, dryRun, true, false, false, false);
         return cluster.call(3, request, 0, RestoreTopicResponse.class, Function.identity());
     }
 
@@ -152,21 +152,22 @@ class RestoredPartitionTest {
     }
 
     @Test
-    void onlyAMissingObjectThatRetentionCannotExplainIsAProblem() {
+    void everyMissingObjectIsAProblem() {
         byte[] first = store.objects().remove(OBJECTS.get(0).key());
         RestoreTopicResponse.Partition shorter =
                 cluster.await(restore(true)).partitions().get(0);
         assertThat(shorter.startOffset()).isEqualTo(10);
-        assertThat(shorter.problems()).isEmpty();
-        assertThat(shorter.warnings())
-                .singleElement()
+        assertThat(shorter.problems())
+                .contains("only 10 of 15 saved offsets return")
+                .first()
                 .asString()
                 .contains(OBJECTS.get(0).key());
 
         store.objects().put(OBJECTS.get(0).key(), first);
         store.objects().remove(OBJECTS.get(1).key());
         assertThat(cluster.await(restore(true)).partitions().get(0).problems())
-                .singleElement()
+                .contains("only 5 of 15 saved offsets return")
+                .first()
                 .asString()
                 .contains(OBJECTS.get(1).key());
     }

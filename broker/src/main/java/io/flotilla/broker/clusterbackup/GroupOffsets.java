@@ -44,7 +44,7 @@ public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
         machine.startOffsets().forEach((key, start) -> {
             PartitionId partition = key.partition();
             if (topics.contains(partition.topicId())) {
-                all.add(new Offset(key.groupId(), partition.topicId(), partition.partition(), start, ""));
+                all.add(new Offset(key.groupId(), partition.topicId(), partition.partition(), start, "", 0, ""));
             }
         });
         return all;
@@ -66,7 +66,7 @@ public record GroupOffsets(GroupCoordinators groups, ShareCoordinators shares) {
     private static void add(String group, UUID topicId, Map<Integer, CommittedOffset> offsets, List<Offset> all) {
         offsets.forEach((partition, committed) -> {
             if (committed.offset() >= 0 && committed.isFor(topicId)) {
-                all.add(new Offset(group, topicId, partition, committed.offset(), committed.metadata()));
+                all.add(new Offset(group, topicId, partition, committed.offset(), committed.metadata(), 0, ""));
             }
         });
     }

@@ -9,6 +9,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.broker.tier.backup.Revision;
@@ -30,11 +31,20 @@ final class OffsetBackups {
     private record Coordinator(TopicInfo internal, PartitionId id, Revision revision, Map<String, UUID> topics) {}
 
     /** {@code offsets} is null while a save is under way or has failed: it may have taken effect. */
-    private record Saved(Coordinator coordinator, @Nullable List<Offset> offsets, long nextMs) {}
+    private record Saved(Coordinator coordinator, @Nullable List<Offset> offsets, SafeOffsets safe, long nextMs) {
+        boolean isFinalFor(Coordinator now) {
+            return coordinator.equals(now)
+                    && offsets != null
+                    && offsets.stream().allMatch(offset -> offset.rewind() == 0);
+        }
+    }
+
+    private record Reading(Coordinator coordinator, List<Offset> offsets, SafeOffsets safe) {}
 
     private final BackupContext context;
     private final Replicas replicas;
     private final GroupOffsets groups;
+    private final BackupSurvey survey;
 
     /** Only of the coordinators' current terms. */
     private final Map<PartitionId, Saved> saved = new HashMap<>();
@@ -47,10 +57,11 @@ final class OffsetBackups {
 
     private long imageOffset = -1;
 
-    OffsetBackups(BackupContext context, Replicas replicas, GroupOffsets groups) {
+    OffsetBackups(BackupContext context, Replicas replicas, GroupOffsets groups, ControllerClient brokers) {
         this.context = context;
         this.replicas = replicas;
         this.groups = groups;
+        this.survey = new BackupSurvey(context, brokers);
     }
 
     /** Saves what has changed and is due. Completes once every coordinator has tried, and fails if one did. Calls must not overlap. */
@@ -58,15 +69,50 @@ final class OffsetBackups {
         long now = context.tier().elapsedMs();
         List<Coordinator> changed = changed();
         changedMs.keySet().retainAll(changed.stream().map(Coordinator::id).toList());
-        List<CompletableFuture<?>> saves = new ArrayList<>();
+        List<CompletableFuture<Reading>> readings = new ArrayList<>();
         for (Coordinator coordinator : changed) {
             changedMs.putIfAbsent(coordinator.id(), now);
             Saved last = saved.get(coordinator.id());
             if (last == null || now >= last.nextMs()) {
-                saves.add(read(coordinator).thenComposeAsync(offsets -> save(coordinator, offsets), context.loop()));
+                readings.add(safeOffsets(coordinator).thenCompose(safe -> read(coordinator)
+                        .thenApply(offsets -> new Reading(coordinator, offsets, safe))));
             }
         }
-        return CompletableFuture.allOf(saves.toArray(CompletableFuture[]::new));
+        if (readings.isEmpty()) {
+            return completedFuture(null);
+        }
+        // One survey serves all coordinators, and must follow their reads.
+        CompletableFuture<UnsavedRecords> unsaved = Futures.gather(
+                        readings,
+                        reading -> reading.handle((read, failure) ->
+                                failure == null && !read.offsets().isEmpty()))
+                .thenComposeAsync(
+                        hasOffsets -> hasOffsets.contains(true) ? survey.run() : completedFuture(UnsavedRecords.NONE),
+                        context.loop());
+        return unsaved.thenComposeAsync(
+                        records ->
+                                Futures.gather(readings, reading -> reading.thenCompose(read -> save(read, records))),
+                        context.loop())
+                .thenRun(() -> {});
+    }
+
+    /** Makes every coordinator save again, because the store has lost objects. */
+    void forget() {
+        saved.replaceAll((id, last) -> new Saved(last.coordinator(), null, last.safe(), last.nextMs()));
+    }
+
+    private CompletableFuture<SafeOffsets> safeOffsets(Coordinator coordinator) {
+        Saved last = saved.get(coordinator.id());
+        return last != null
+                ? completedFuture(last.safe())
+                : context.call(store -> new SafeOffsets(OffsetFolders.read(store, prefix(coordinator))));
+    }
+
+    private String prefix(Coordinator coordinator) {
+        return OffsetFolders.prefix(
+                context.image().clusterId(),
+                coordinator.internal(),
+                coordinator.id().partition());
     }
 
     /** The age of the oldest change that a poll has seen and not saved, in milliseconds. Any thread. */
@@ -111,9 +157,7 @@ final class OffsetBackups {
                                         == now.revision().term()
                                 ? earlier
                                 : null);
-                if (last == null
-                        ? !topics.isEmpty()
-                        : last.offsets() == null || !last.coordinator().equals(now)) {
+                if (last == null ? !topics.isEmpty() : !last.isFinalFor(now)) {
                     changed.add(now);
                 }
             }
@@ -130,13 +174,17 @@ final class OffsetBackups {
         return last != null && offsets.equals(last.offsets());
     }
 
-    private CompletableFuture<Void> save(Coordinator coordinator, List<Offset> offsets) {
-        long nextMs = context.tier().elapsedMs() + context.tier().settings().backupIntervalMs();
+    private CompletableFuture<Void> save(Reading reading, UnsavedRecords unsaved) {
+        Coordinator coordinator = reading.coordinator();
+        List<Offset> offsets = reading.safe().advance(reading.offsets(), unsaved);
+        // Coordinators become due together, so that they share a survey.
+        long intervalMs = context.tier().settings().backupIntervalMs();
+        long nextMs = (Math.floorDiv(context.tier().elapsedMs(), intervalMs) + 1) * intervalMs;
         CompletableFuture<?> stored =
                 isSaved(coordinator, offsets) ? completedFuture(offsets) : store(coordinator, offsets);
-        saved.put(coordinator.id(), new Saved(coordinator, null, nextMs));
+        saved.put(coordinator.id(), new Saved(coordinator, null, reading.safe(), nextMs));
         return stored.thenRun(() -> {
-            saved.put(coordinator.id(), new Saved(coordinator, offsets, nextMs));
+            saved.put(coordinator.id(), new Saved(coordinator, offsets, reading.safe(), nextMs));
             changedMs.remove(coordinator.id());
         });
     }
@@ -145,8 +193,7 @@ final class OffsetBackups {
     private CompletableFuture<?> store(Coordinator coordinator, List<Offset> offsets) {
         // Taken after the read, so that it has every deletion that the coordinator knew.
         MetadataImage image = context.image();
-        String prefix = OffsetFolders.prefix(
-                image.clusterId(), coordinator.internal(), coordinator.id().partition());
+        String prefix = prefix(coordinator);
         long nowMs = context.nowMs();
         return context.call(store -> {
             List<Offset> all = new ArrayList<>(offsets);

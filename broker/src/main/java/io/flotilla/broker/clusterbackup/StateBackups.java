@@ -10,6 +10,7 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.tier.TierSettings;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.OffsetFolders;
@@ -42,10 +43,10 @@ public final class StateBackups {
      */
     public record Status(long clusterBehindMs, long offsetsBehindMs, boolean savesUsers) {}
 
-    public StateBackups(BackupContext context, Replicas replicas, GroupOffsets groups) {
+    public StateBackups(BackupContext context, Replicas replicas, GroupOffsets groups, ControllerClient brokers) {
         this.context = context;
         this.metadata = new MetadataBackups(context);
-        this.offsets = new OffsetBackups(context, replicas, groups);
+        this.offsets = new OffsetBackups(context, replicas, groups, brokers);
         TierSettings settings = context.tier().settings();
         this.tasks = List.of(
                 task(settings.pollMs(), "save the cluster's state to", metadata::poll),

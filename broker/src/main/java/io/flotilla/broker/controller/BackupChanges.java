@@ -29,8 +29,14 @@ public final class BackupChanges {
     public Outcome<Void> assignBackupId() {
         return image.backupId().equals(ZERO_UUID)
                 ? write(new ClusterIdRecord(
-                        image.clusterId(), image.balancesByDefault(), Identifiers.random(random), null))
+                        image.clusterId(), image.balancesByDefault(), Identifiers.random(random), List.of(), null))
                 : Outcome.read(null);
+    }
+
+    /** Adds to {@link MetadataImage#finishedRestores}. */
+    public Outcome<Void> finishRestore(String name) {
+        return write(new ClusterIdRecord(
+                image.clusterId(), image.balancesByDefault(), image.backupId(), List.of(name), null));
     }
 
     /** Ends a deleted topic's waiting time, unless a restore came first. */

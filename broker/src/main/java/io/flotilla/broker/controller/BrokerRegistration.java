@@ -81,8 +81,8 @@ final class BrokerRegistration {
             if (given != null && request.clusterId() == null) {
                 foundingId = Identifiers.text(Identifiers.random(random));
             }
-            records.add(RecordType.encode(
-                    new ClusterIdRecord(clusterId, request.clusterId() == null, Message.ZERO_UUID, foundingId)));
+            records.add(RecordType.encode(new ClusterIdRecord(
+                    clusterId, request.clusterId() == null, Message.ZERO_UUID, List.of(), foundingId)));
             if (request.clusterId() != null) {
                 records.addAll(beginAnew());
             }

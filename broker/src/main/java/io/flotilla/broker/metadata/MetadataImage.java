@@ -27,6 +27,7 @@ public final class MetadataImage {
     private final long offset;
     private final String clusterId;
     private final UUID backupId;
+    private final Set<String> finishedRestores;
     private final TreePMap<Integer, BrokerInfo> brokers;
     private final TreePMap<Integer, Long> incarnations;
     private final TreePMap<Integer, Long> registrations;
@@ -59,6 +60,7 @@ public final class MetadataImage {
         this.offset = state.offset;
         this.clusterId = state.clusterId;
         this.backupId = state.backupId;
+        this.finishedRestores = state.finishedRestores;
         this.brokers = state.brokers;
         this.incarnations = state.incarnations;
         this.registrations = state.registrations;
@@ -93,6 +95,11 @@ public final class MetadataImage {
     /** Names this cluster's backup, since operators may reuse a cluster id. Zero without an object store or format version 5. */
     public UUID backupId() {
         return backupId;
+    }
+
+    /** The names of the restores that have run to their end in this cluster. */
+    public Set<String> finishedRestores() {
+        return finishedRestores;
     }
 
     /** Offset of the last metadata record in this image; -1 for the empty image. */

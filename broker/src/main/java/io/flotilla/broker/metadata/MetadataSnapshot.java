@@ -69,7 +69,12 @@ final class MetadataSnapshot {
         // First, so that a broker that is too old says so before it meets a record type that it does not know.
         add(state.features.toRecord());
         if (state.clusterId != null) {
-            add(new ClusterIdRecord(state.clusterId, state.balancesByDefault, state.backupId, state.foundingId));
+            add(new ClusterIdRecord(
+                    state.clusterId,
+                    state.balancesByDefault,
+                    state.backupId,
+                    List.copyOf(state.finishedRestores),
+                    state.foundingId));
         }
         add(new ClusterVotersRecord(state.metadataVoters));
         add(new ClusterProducerIdsRecord(state.nextProducerId));

@@ -64,6 +64,9 @@ public final class MetadataState {
     /** See {@link MetadataImage#backupId}. */
     UUID backupId = Message.ZERO_UUID;
 
+    /** See {@link MetadataImage#finishedRestores}. */
+    TreePSet<String> finishedRestores = TreePSet.empty();
+
     public long nextProducerId;
     public int partitionCount;
     /** Who votes in the metadata group; empty until somebody has said. */
@@ -168,6 +171,7 @@ public final class MetadataState {
         } else if (message instanceof ClusterIdRecord id) {
             clusterId = id.clusterId();
             backupId = id.backupId();
+            finishedRestores = finishedRestores.plusAll(id.finishedRestores());
             foundingId = id.foundingId() == null ? foundingId : id.foundingId();
             balancesByDefault = id.balances();
         } else if (message instanceof ClusterBrokerStateRecord broker) {

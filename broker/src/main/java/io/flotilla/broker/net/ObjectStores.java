@@ -7,6 +7,7 @@ import static io.flotilla.broker.config.properties.RemoteStorageProperties.ENDPO
 import static io.flotilla.broker.config.properties.RemoteStorageProperties.KMS_KEY;
 import static io.flotilla.broker.config.properties.RemoteStorageProperties.PATH_STYLE;
 import static io.flotilla.broker.config.properties.RemoteStorageProperties.REGION;
+import static io.flotilla.broker.config.properties.RemoteStorageProperties.RESTORE_URL;
 import static io.flotilla.broker.config.properties.RemoteStorageProperties.URL;
 
 import io.flotilla.broker.config.BrokerConfig;
@@ -17,6 +18,7 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;
 import io.flotilla.log.remote.store.FileObjectStore;
+import io.flotilla.log.remote.store.OverlayStore;
 import io.flotilla.log.remote.store.S3Provider;
 import io.flotilla.log.remote.store.StoreUrl;
 import java.net.URI;
@@ -30,7 +32,7 @@ public final class ObjectStores {
     private ObjectStores() {}
 
     /**
-     * Opens the store and tries it, which blocks for ten seconds at most. The caller closes it.
+     * Opens the store and tries it, which blocks for ten seconds at most per URL. The caller closes it.
      *
      * @throws ObjectStoreException if the properties or credentials are wrong; the message says which
      */
@@ -40,6 +42,30 @@ public final class ObjectStores {
             throw new ObjectStoreException(
                     Kind.REFUSED, ENABLE.name() + " is true, so set " + URL.name() + " to " + StoreUrl.FORMS);
         }
+        StoreUrl source = config.get(RESTORE_URL);
+        if (url.equals(source)) {
+            throw new ObjectStoreException(
+                    Kind.REFUSED,
+                    RESTORE_URL.name() + " is only for reading, so set " + URL.name() + " to another place");
+        }
+        ObjectStore own = openOwn(url, config, files);
+        if (source == null) {
+            return own;
+        }
+        try {
+            return new OverlayStore(
+                    own,
+                    source instanceof StoreUrl.Directory directory
+                            ? FileObjectStore.openForReading(files, directory.path())
+                            : openBucket((StoreUrl.Bucket) source, config));
+        } catch (ObjectStoreException e) {
+            own.close();
+            throw new ObjectStoreException(e.kind(), RESTORE_URL.name() + "=" + source + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static ObjectStore openOwn(StoreUrl url, BrokerConfig config, FileSystem files)
+            throws ObjectStoreException {
         try {
             return url instanceof StoreUrl.Directory directory
                     ? FileObjectStore.open(

@@ -1,5 +1,6 @@
 package io.flotilla.broker.restore;
 
+import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -100,9 +102,11 @@ public final class TopicRestore {
     private CreateTopicsRequest.Topic creation(SavedTopic saved, ConfigLayers layers) {
         Map<String, String> configs = new TreeMap<>();
         saved.configs().forEach(config -> configs.put(config.name(), config.value()));
+        Set<String> own = Set.copyOf(configs.keySet());
         // A shorter default in this cluster would delete the history at once.
-        if (TopicProperties.RETENTION_MS.value(configs, layers) != saved.retentionMs()) {
-            configs.put(TopicProperties.RETENTION_MS.name(), String.valueOf(saved.retentionMs()));
+        long retentionMs = request.keepExpired() ? -1 : saved.retentionMs();
+        if (TopicProperties.RETENTION_MS.value(configs, layers) != retentionMs) {
+            configs.put(TopicProperties.RETENTION_MS.name(), String.valueOf(retentionMs));
         }
         if (TopicProperties.RETENTION_BYTES.value(configs, layers) != saved.retentionBytes()) {
             configs.put(TopicProperties.RETENTION_BYTES.name(), String.valueOf(saved.retentionBytes()));
@@ -118,6 +122,16 @@ public final class TopicRestore {
                         image.features().formatVersion())
                 .isSaved()) {
             configs.put(TopicProperties.BACKUP.name(), "true");
+        }
+        if (image.features().allows(FormatGate.SETTINGS_OF_FORMAT_6)) {
+            // A tool that reconciles topics would reset the added settings.
+            ImplicitSettings.add(
+                    configs,
+                    configs.keySet().stream()
+                            .filter(name -> !own.contains(name))
+                            .toList());
+        } else {
+            configs.remove(ImplicitSettings.NAME);
         }
         return CreateTopicsRequest.Topic.builder()
                 .name(saved.name())
@@ -186,10 +200,28 @@ public final class TopicRestore {
                 base.bytes(),
                 base.missingObjects(),
                 base.problems(),
-                base.warnings());
+                List.of());
     }
 
     /** A group may have read records that were never uploaded. New records reuse their offsets, and it must not skip those. */
+    private Offset resume(SavedOffsets.Offset saved, Partition partition, boolean shared) {
+        long newest = Math.min(saved.offset(), partition.endOffset());
+        if (saved.rewind() == 0 || request.newestOffsets()) {
+            return new Offset(saved.group(), saved.partition(), newest, saved.metadata(), shared, 0, 0);
+        }
+        long safe = Math.min(saved.offset() - saved.rewind(), newest);
+        // Below the start, a consumer could reset to the end.
+        long offset = Math.max(safe, partition.startOffset());
+        return new Offset(
+                saved.group(),
+                saved.partition(),
+                offset,
+                saved.rewoundMetadata(),
+                shared,
+                Math.max(0, newest - offset),
+                offset - safe);
+    }
+
     private RestoreTopicResponse respond(
             boolean existed, List<Partition> partitions, List<OffsetFolders.Folder> folders) {
         List<Offset> offsets = new ArrayList<>();
@@ -198,10 +230,7 @@ public final class TopicRestore {
                 if (saved.topicId().equals(request.topicId())
                         && saved.partition() < partitions.size()
                         && (request.withShareGroups() || !folder.shared())) {
-                    long offset = Math.min(
-                            saved.offset(), partitions.get(saved.partition()).endOffset());
-                    offsets.add(
-                            new Offset(saved.group(), saved.partition(), offset, saved.metadata(), folder.shared()));
+                    offsets.add(resume(saved, partitions.get(saved.partition()), folder.shared()));
                 }
             }
         }

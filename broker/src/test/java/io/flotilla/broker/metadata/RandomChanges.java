@@ -82,6 +82,7 @@ final class RandomChanges {
                         "cluster-" + random.nextInt(9),
                         random.nextBoolean(),
                         new UUID(0, random.nextInt(3)),
+                        List.of("restore-" + random.nextInt(3)),
                         "founding");
             case 1 -> new ClusterVotersRecord(someBrokers());
             case 2 -> new ClusterProducerIdsRecord(random.nextLong(1L << 40));

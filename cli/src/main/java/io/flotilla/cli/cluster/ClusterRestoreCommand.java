@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description =
-                "Restore a lost cluster from the object store: schemas, users, ACLs, quotas, settings, topics and offsets. It overwrites nothing, and can be repeated.")
+                "Restore a lost cluster from the object store: schemas, users, ACLs, quotas, settings, topics and offsets. It overwrites nothing; repeat it if it is interrupted.")
 final class ClusterRestoreCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -69,7 +69,7 @@ final class ClusterRestoreCommand implements Runnable {
                 .getOut()
                 .println(Json.of(Json.object(
                         "dryRun",
-                        !yes,
+                        report.dryRun(),
                         "from",
                         report.source().clusterId(),
                         "stateSaved",
@@ -88,7 +88,7 @@ final class ClusterRestoreCommand implements Runnable {
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "%s from cluster %s%nLast saved change: state %s, offsets %s%n%n",
-                yes ? "Restored" : "Would restore",
+                report.dryRun() ? "Would restore" : "Restored",
                 report.source().clusterId(),
                 Listing.text(time(report.stateSavedMs())),
                 Listing.text(time(report.offsetsSavedMs())));
@@ -112,9 +112,10 @@ final class ClusterRestoreCommand implements Runnable {
         Listing listing = new Listing("topic", "outcome", "partitions", "bytes", "newestRecord", "groups");
         for (Restore.Result result : report.topics()) {
             List<Partition> partitions = result.partitions();
+            String records = report.incomplete().contains(result.topic()) ? "incomplete" : "with records";
             listing.row(
                     result.topic().name(),
-                    result.existed() ? "restored earlier" : "with records",
+                    result.existed() ? "restored earlier" : records,
                     partitions.size(),
                     partitions.stream().mapToLong(Partition::bytes).sum(),
                     time(partitions.stream()

@@ -6,10 +6,13 @@ import io.flotilla.cli.output.ProgressLine;
 import io.flotilla.cli.output.Terminal;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.restore.Restore;
+import io.flotilla.client.restore.RestoreRisk;
 import io.flotilla.client.restore.SavedTopics;
 import io.flotilla.wire.format.FormatGate;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -53,6 +56,37 @@ public final class RestoreOptions {
                     "Where a forced recovery has lost records of an untiered partition, restore the backup from before it.")
     private boolean beforeRecovery;
 
+    @Option(names = "--without-acls", description = "Go on although topics return without their ACLs.")
+    private boolean withoutAcls;
+
+    @Option(names = "--without-state", description = "Go on although Streams or Connect would lack state topics.")
+    private boolean withoutState;
+
+    @Option(names = "--keep-expired", description = "Set retention.ms=-1 on topics with records past their retention.")
+    private boolean keepExpired;
+
+    @Option(names = "--drop-expired", description = "Go on although retention will delete restored records at once.")
+    private boolean dropExpired;
+
+    @Option(names = "--again", description = "Repeat a finished restore, which brings back what was deleted since.")
+    private boolean again;
+
+    @Option(
+            names = "--newest-offsets",
+            description = "Give groups their newest saved offsets. They may then skip input whose output was lost.")
+    private boolean newestOffsets;
+
+    private Set<RestoreRisk> accepted() {
+        Set<RestoreRisk> risks = EnumSet.allOf(RestoreRisk.class);
+        risks.removeIf(risk -> switch (risk) {
+            case NO_ACLS -> !withoutAcls;
+            case NO_STATE -> !withoutState;
+            case EXPIRED -> !dropExpired;
+            case REPEATED -> !again;
+        });
+        return risks;
+    }
+
     public @Nullable String from() {
         return from;
     }
@@ -65,6 +99,7 @@ public final class RestoreOptions {
             Consumer<T> print) {
         new Usage(spec)
                 .require(replicationFactor == null || replicationFactor > 0, "--replication-factor must be 1 or more");
+        new Usage(spec).require(!(keepExpired && dropExpired), "Give either --keep-expired or --drop-expired.");
         PrintWriter err = spec.commandLine().getErr();
 
         Restore restore;
@@ -76,12 +111,23 @@ public final class RestoreOptions {
                 throw new CommandException("--before-recovery needs a cluster at format version "
                         + FormatGate.SUPERSEDED_GENERATIONS.since());
             }
+            if (keepExpired && !saved.hasChecks()) {
+                throw new CommandException(
+                        "--keep-expired needs a cluster at format version " + FormatGate.RESTORE_CHECKS.since());
+            }
             saved.problems().forEach(problem -> line.note("warning: " + problem));
             long start = System.nanoTime();
             restore = new Restore(
                     client,
                     saved,
-                    new Restore.Options(replicationFactor, dryRun, skipSchemas, beforeRecovery),
+                    new Restore.Options(
+                            replicationFactor,
+                            dryRun,
+                            skipSchemas,
+                            beforeRecovery,
+                            newestOffsets,
+                            keepExpired,
+                            accepted()),
                     (fraction, text) -> {
                         Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
                         if (elapsed.compareTo(QUIET) > 0) {

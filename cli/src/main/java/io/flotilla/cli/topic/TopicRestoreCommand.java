@@ -6,6 +6,7 @@ import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.restore.Restore;
+import io.flotilla.client.restore.RestoreGuard;
 import io.flotilla.client.restore.SavedTopics;
 import io.flotilla.client.restore.Source;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
@@ -14,6 +15,7 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -64,6 +66,12 @@ final class TopicRestoreCommand implements Runnable {
 
     private Restored restore(SavedTopics saved, Restore restore) {
         List<Topic> topics = saved.choose(topic, options.from());
+        RestoreGuard guard = new RestoreGuard(
+                restore,
+                all ? RestoreGuard.Scope.ALL_TOPICS : RestoreGuard.Scope.ONE_TOPIC,
+                topics.stream().collect(Collectors.groupingBy(Source::of)));
+        guard.check();
+        dryRun = restore.isDryRun();
         int schemaVersions = 0;
         for (Source source : topics.stream()
                 .filter(chosen -> !chosen.own())
@@ -74,6 +82,7 @@ final class TopicRestoreCommand implements Runnable {
         }
         List<Restore.Result> results = restore.topics(topics);
         restore.awaitLeaders(results);
+        guard.finish();
         if (all && !saved.problems().isEmpty()) {
             restore.problems()
                     .add("the settings of " + Amounts.count(saved.problems().size(), "topic") + " cannot be read");

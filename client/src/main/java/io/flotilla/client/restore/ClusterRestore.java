@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Restores a whole cluster: schemas, users, ACLs and the cluster's settings, then topics and offsets, then the rest. For one thread. */
@@ -30,15 +31,18 @@ public final class ClusterRestore {
      * What the restore brought back, or would.
      *
      * @param stateSavedMs when the state last changed in the store; 0 if it has none. Likewise {@code offsetsSavedMs}
+     * @param incomplete those of the topics that lack saved records
      * @param unsaved the topics whose records the backup lacks
      * @param missing what else no restore brings back
      */
     public record Report(
             Source source,
+            boolean dryRun,
             long stateSavedMs,
             long offsetsSavedMs,
             List<Restore.Count> counts,
             List<Restore.Result> topics,
+            Set<Topic> incomplete,
             List<UnsavedTopic> unsaved,
             List<String> missing) {}
 
@@ -54,13 +58,16 @@ public final class ClusterRestore {
     /** Throws {@link ClientException} if schemas, users or ACLs fail, since topics must not return without them. */
     public Report run() {
         RestoreClusterResponse state = readState();
-        boolean restoresState = state.savedMs() != 0 && !restore.options.dryRun();
+        List<Topic> saved = savedTopics(state);
+        RestoreGuard guard = new RestoreGuard(restore, RestoreGuard.Scope.CLUSTER, Map.of(source, saved));
+        guard.check();
+        boolean restoresState = state.savedMs() != 0 && !restore.isDryRun();
         List<Restore.Count> counts = new ArrayList<>();
         restore.schemas(source).ifPresent(counts::add);
         if (restoresState) {
             ask(true, false);
         }
-        List<Restore.Result> topics = restore.topics(savedTopics(state));
+        List<Restore.Result> topics = restore.topics(saved);
         List<UnsavedTopic> unsaved = createUnsaved(state);
         List<RestoreClusterResponse.Part> after =
                 restoresState ? ask(false, true).parts() : List.of();
@@ -72,7 +79,17 @@ public final class ClusterRestore {
                     part.missing() - (restoresState ? after.get(i).missing() : 0)));
         }
         restore.awaitLeaders(topics);
-        return new Report(source, state.savedMs(), state.offsetsSavedMs(), counts, topics, unsaved, state.leftOut());
+        guard.finish();
+        return new Report(
+                source,
+                restore.isDryRun(),
+                state.savedMs(),
+                state.offsetsSavedMs(),
+                counts,
+                topics,
+                restore.incomplete(),
+                unsaved,
+                state.leftOut());
     }
 
     private RestoreClusterResponse readState() {
@@ -82,7 +99,7 @@ public final class ClusterRestore {
             if (e.error() != ErrorCode.INVALID_RECORD) {
                 throw e;
             }
-            restore.problems().add(e.getMessage());
+            restore.fail(e.getMessage());
             return NO_STATE;
         }
     }
@@ -121,7 +138,7 @@ public final class ClusterRestore {
         topic.configs().forEach(config -> configs.put(config.name(), config.value()));
         int factor = Objects.requireNonNullElse(restore.options.replicationFactor(), topic.replicationFactor());
         try {
-            new Topics(client).create(topic.name(), topic.partitions(), factor, configs, restore.options.dryRun());
+            new Topics(client).create(topic.name(), topic.partitions(), factor, configs, restore.isDryRun());
             return true;
         } catch (ClientException e) {
             if (e.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {

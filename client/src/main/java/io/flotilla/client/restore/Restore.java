@@ -2,6 +2,7 @@ package io.flotilla.client.restore;
 
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
@@ -17,6 +18,7 @@ import io.flotilla.wire.message.RestoreTopicResponse;
 import io.flotilla.wire.message.RestoreTopicResponse.Offset;
 import io.flotilla.wire.message.RestoreTopicResponse.Partition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +45,26 @@ public final class Restore {
     final Progress progress;
     private final Set<String> warnings = new LinkedHashSet<>();
     private final Set<String> problems = new LinkedHashSet<>();
+    private final Set<Topic> keptForever = new HashSet<>();
+    private final Set<Topic> incomplete = new HashSet<>();
+    private boolean dryRun;
+    private boolean hasFailedStep;
 
-    /** {@code replicationFactor} is null for that of the saved topics. */
+    /**
+     * The operator's choices.
+     *
+     * @param replicationFactor null for that of the saved topics
+     * @param newestOffsets do not rewind groups to the saved records
+     * @param keepExpired lift the retention of topics with expired records
+     */
     public record Options(
-            @Nullable Short replicationFactor, boolean dryRun, boolean skipSchemas, boolean beforeRecovery) {}
+            @Nullable Short replicationFactor,
+            boolean dryRun,
+            boolean skipSchemas,
+            boolean beforeRecovery,
+            boolean newestOffsets,
+            boolean keepExpired,
+            Set<RestoreRisk> accepted) {}
 
     /**
      * A topic as it was restored, or would be.
@@ -64,6 +82,36 @@ public final class Restore {
         this.saved = saved;
         this.options = options;
         this.progress = progress;
+        this.dryRun = options.dryRun();
+    }
+
+    /** Whether it changes nothing: by the operator's choice, or because it finished earlier. */
+    public boolean isDryRun() {
+        return dryRun;
+    }
+
+    void changeNothing() {
+        dryRun = true;
+    }
+
+    void keepForever(Topic topic) {
+        keptForever.add(topic);
+        warnings.add("topic " + topic.name() + " gets retention.ms=-1; set its retention when the old records may go");
+    }
+
+    boolean isFinished() {
+        return !dryRun && !hasFailedStep;
+    }
+
+    /** The topics that lack saved records. */
+    Set<Topic> incomplete() {
+        return incomplete;
+    }
+
+    /** Notes a problem that repeating the restore may solve. */
+    void fail(@Nullable String problem) {
+        problems.add(problem);
+        hasFailedStep = true;
     }
 
     /** What the operator should know, although nothing failed. */
@@ -98,7 +146,7 @@ public final class Restore {
                     source.clusterId(),
                     source.backupId(),
                     topic.map(Topic::topicId).orElse(ZERO_UUID),
-                    options.dryRun(),
+                    dryRun,
                     options.beforeRecovery());
             RestoreSchemasResponse response = client.retrying(() -> askRegistry(request));
             if (!response.served() && topic.isPresent()) {
@@ -137,7 +185,7 @@ public final class Restore {
             if (!SavedTopics.isSchemas(topic)) {
                 progress.show(
                         (double) results.size() / topics.size(),
-                        (options.dryRun() ? "reading topic " : "restoring topic ") + topic.name());
+                        (dryRun ? "reading topic " : "restoring topic ") + topic.name());
                 attempt(() -> results.add(restore(topic)));
             }
         }
@@ -146,9 +194,10 @@ public final class Restore {
 
     /** Waits until the brokers have downloaded what they need to serve the topics. */
     public void awaitLeaders(List<Result> results) {
-        if (!options.dryRun()) {
-            attempt(() -> problems.addAll(new LeaderWait(client, progress)
-                    .await(results.stream().map(result -> result.topic().name()).toList())));
+        if (!dryRun) {
+            attempt(() -> new LeaderWait(client, progress)
+                    .await(results.stream().map(result -> result.topic().name()).toList())
+                    .forEach(this::fail));
             // Only a download finds corrupt objects.
             results.forEach(result -> attempt(() -> ask(result.topic(), true)));
         }
@@ -159,19 +208,22 @@ public final class Restore {
         try {
             step.run();
         } catch (ClientException e) {
-            problems.add(e.getMessage());
+            fail(e.getMessage());
         }
     }
 
-    private RestoreTopicResponse ask(Topic topic, boolean dryRun) {
+    private RestoreTopicResponse ask(Topic topic, boolean onlyDescribe) {
         RestoreTopicRequest request = new RestoreTopicRequest(
                 topic.name(),
                 topic.clusterId(),
                 topic.topicId(),
                 Objects.requireNonNullElse(options.replicationFactor(), (short) -1),
-                dryRun,
+                onlyDescribe,
                 true,
-                options.beforeRecovery());
+                options.beforeRecovery(),
+                // A cluster that deleted the topic still has its groups' output.
+                options.newestOffsets() || topic.own(),
+                keptForever.contains(topic));
         RestoreTopicResponse restored = client.retrying(() -> {
             RestoreTopicResponse response = client.call(request, RestoreTopicResponse.class);
             client.check(
@@ -183,29 +235,45 @@ public final class Restore {
         });
         problems.addAll(restored.offsetProblems());
         for (int number = 0; number < restored.partitions().size(); number++) {
-            noteLosses(topic.name(), number, restored.partitions().get(number));
+            noteLosses(topic, number, restored.partitions().get(number));
         }
         return restored;
     }
 
-    private void noteLosses(String topic, int number, Partition partition) {
-        partition.problems().forEach(problem -> problems.add(topic + "-" + number + ": " + problem));
-        partition
-                .warnings()
-                .forEach(warning ->
-                        warnings.add(topic + "-" + number + ": " + warning + "; retention may have deleted it"));
-        if (partition.missingObjects() > 0 && partition.problems().isEmpty()) {
-            problems.add(
-                    "topic %1$s lacks objects; once it is restored, `flotilla topic verify-remote %1$s` names the offsets"
-                            .formatted(topic));
+    private void noteLosses(Topic topic, int number, Partition partition) {
+        List<String> losses = new ArrayList<>(partition.problems());
+        losses.addAll(partition.warnings());
+        if (partition.missingObjects() > 0 && losses.isEmpty()) {
+            losses.add("it lacks objects; once it is restored, `flotilla topic verify-remote " + topic.name()
+                    + "` names the offsets");
+        }
+        for (String loss : losses) {
+            problems.add(topic.name() + "-" + number + ": " + loss);
+            incomplete.add(topic);
+        }
+    }
+
+    private void noteRewind(Topic topic, String group, List<Offset> offsets) {
+        long repeated = offsets.stream().mapToLong(Offset::repeated).sum();
+        long skipped = offsets.stream().mapToLong(Offset::skipped).sum();
+        if (repeated > 0) {
+            warnings.add("group %s repeats %s of %s, because the backup may lack their output"
+                    .formatted(group, Amounts.count(repeated, "offset"), topic.name()));
+        }
+        if (skipped > 0) {
+            warnings.add("group %s cannot repeat %s of %s, and the backup may lack their output"
+                    .formatted(group, Amounts.count(skipped, "deleted offset"), topic.name()));
         }
     }
 
     private Result restore(Topic topic) {
-        RestoreTopicResponse restored = ask(topic, options.dryRun());
+        RestoreTopicResponse restored = ask(topic, dryRun);
         Map<String, List<Offset>> groups = restored.offsets().stream()
                 .collect(Collectors.groupingBy(Offset::group, TreeMap::new, Collectors.toList()));
-        if (!options.dryRun()) {
+        if (!restored.existed()) {
+            groups.forEach((group, own) -> noteRewind(topic, group, own));
+        }
+        if (!dryRun) {
             OffsetRestore offsets = new OffsetRestore(client, new Topics(client).describe(topic.name()));
             groups.forEach((group, own) -> restoreGroup(offsets, group, own));
         }
@@ -217,7 +285,7 @@ public final class Restore {
             client.retry(() -> offsets.restore(group, own));
         } catch (ClientException e) {
             boolean active = e.error() == ErrorCode.UNKNOWN_MEMBER_ID || e.error() == ErrorCode.NON_EMPTY_GROUP;
-            problems.add(
+            fail(
                     active
                             ? "group %s has members, so its offsets in %s were not restored; stop them and repeat this command"
                                     .formatted(group, offsets.topic().name())

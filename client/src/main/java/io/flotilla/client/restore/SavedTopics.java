@@ -4,6 +4,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Cluster;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param problems about saved topics that cannot be read
  * @param formatVersion of this cluster
  */
-public record SavedTopics(List<Topic> topics, List<Cluster> clusters, List<String> problems, int formatVersion) {
+public record SavedTopics(
+        KafkaClient client, List<Topic> topics, List<Cluster> clusters, List<String> problems, int formatVersion) {
     static final String SCHEMAS = "_schemas";
 
     private static final int MAX_NAMES = 5;
@@ -48,7 +50,7 @@ public record SavedTopics(List<Topic> topics, List<Cluster> clusters, List<Strin
             cursor = page.cursor();
         } while (cursor != null);
         return new SavedTopics(
-                List.copyOf(topics.values()), List.copyOf(clusters.values()), problems, page.formatVersion());
+                client, List.copyOf(topics.values()), List.copyOf(clusters.values()), problems, page.formatVersion());
     }
 
     private static ListSavedTopicsResponse page(KafkaClient client, String cursor) {
@@ -62,7 +64,7 @@ public record SavedTopics(List<Topic> topics, List<Cluster> clusters, List<Strin
     }
 
     /**
-     * Chooses topics of one cluster. Of two with one name, it takes the one that was saved last.
+     * Chooses topics of one cluster. Of two with one name, it takes the one from the best backup.
      *
      * @param name null for all that were not deleted
      * @param from the id of a cluster, backup or topic; null if only one cluster may match
@@ -91,7 +93,36 @@ public record SavedTopics(List<Topic> topics, List<Cluster> clusters, List<Strin
                             .map(SavedTopics::line)
                             .collect(Collectors.joining()));
         }
-        return newestByName(candidates);
+        List<Source> sharingId = candidates.stream().map(Source::of).distinct().toList();
+        if (sharingId.size() == 1) {
+            return newestByName(candidates);
+        }
+        Map<String, Topic> best = new TreeMap<>();
+        for (BackupSummary backup : rank(sharingId)) {
+            topicsOf(backup.source()).stream()
+                    .filter(candidates::contains)
+                    .forEach(topic -> best.putIfAbsent(topic.name(), topic));
+        }
+        return List.copyOf(best.values());
+    }
+
+    /** Whether every broker can describe saved topics and check a restore. */
+    public boolean hasChecks() {
+        return FormatGate.RESTORE_CHECKS.isOpenAt(formatVersion);
+    }
+
+    /** A restore writes the schemas again, so their times say nothing. */
+    private List<BackupSummary> rank(List<Source> sources) {
+        return sources.stream()
+                .sorted(Comparator.comparingLong(this::savedMs).reversed())
+                .map(source -> BackupSummary.read(
+                        this,
+                        source,
+                        topicsOf(source).stream()
+                                .filter(topic -> !isSchemas(topic))
+                                .toList()))
+                .sorted(BackupSummary.BEST_FIRST)
+                .toList();
     }
 
     /** Chooses a whole cluster. One without topics, such as that of an abandoned attempt, counts only if there is no other. */
@@ -152,7 +183,9 @@ public record SavedTopics(List<Topic> topics, List<Cluster> clusters, List<Strin
                 .toList();
         return ClientException.fatal(
                 "the object store has no " + what + " of " + (from == null ? "another cluster" : "cluster " + from)
-                        + (all.isEmpty() ? "; is remote.storage.url the old cluster's?" : "; it has:" + lines(all)));
+                        + (all.isEmpty()
+                                ? "; is remote.storage.url or remote.storage.restore.url the old cluster's?"
+                                : "; it has:" + lines(all)));
     }
 
     private ClientException several(String what, List<Source> sources) {
@@ -160,19 +193,19 @@ public record SavedTopics(List<Topic> topics, List<Cluster> clusters, List<Strin
                 "several clusters have saved " + what + "; choose one with --from:" + lines(sources));
     }
 
-    /** A line for each cluster, the newest first. */
+    /** A line for each cluster, the best first. */
     private String lines(List<Source> sources) {
         boolean sharesIds = sources.stream().map(Source::clusterId).distinct().count() < sources.size();
-        return sources.stream()
-                .sorted(Comparator.comparingLong(this::savedMs).reversed())
-                .map(source -> "\n  %s  settings last saved %s  %s"
-                        .formatted(
-                                sharesIds
-                                        ? Uuids.text(source.backupId()) + " (cluster " + source.clusterId() + ")"
-                                        : source.clusterId(),
-                                Instant.ofEpochMilli(savedMs(source)),
-                                names(source)))
-                .collect(Collectors.joining());
+        StringBuilder lines = new StringBuilder();
+        for (BackupSummary backup : rank(sources)) {
+            Source source = backup.source();
+            String id = sharesIds
+                    ? Uuids.text(source.backupId()) + " (cluster " + source.clusterId() + ")"
+                    : source.clusterId();
+            lines.append("\n  %s  %s\n    settings last saved %s  %s"
+                    .formatted(id, backup.text(), Instant.ofEpochMilli(savedMs(source)), names(source)));
+        }
+        return lines.toString();
     }
 
     private static String line(Topic topic) {

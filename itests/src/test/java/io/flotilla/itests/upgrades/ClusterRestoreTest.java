@@ -176,7 +176,7 @@ final class ClusterRestoreTest {
 
         assertThat(register("jobs-value", "Job")).isOne();
         assertThat(register("late-value", "Late")).isEqualTo(1_000_002);
-        cli.out("cluster restore --yes");
+        cli.out("cluster restore --yes --again");
         assertThat(register("later-value", "Later")).isEqualTo(1_000_003);
     }
 
@@ -224,7 +224,7 @@ final class ClusterRestoreTest {
 
         cli.out("topic delete jobs");
         Files.write(state, new byte[20]);
-        assertThat(cli.failure("cluster restore --yes"))
+        assertThat(cli.failure("cluster restore --yes --again"))
                 .contains(store.relativize(state).toString());
         assertThat(cli.out("consume jobs --from-beginning --until-end").lines()).containsExactly("a", "b", "c");
     }

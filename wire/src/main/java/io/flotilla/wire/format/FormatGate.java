@@ -57,6 +57,7 @@ public enum FormatGate {
     /** Both journal files exist, begin with a frame, and continue after the newest lap's last frame. */
     REQUIRED_REDO_JOURNAL(6),
     SETTINGS_OF_FORMAT_6(6),
+    RESTORE_CHECKS(6),
     /** Every leader keeps the objects of a superseded backup generation. */
     SUPERSEDED_GENERATIONS(6);
 

@@ -17,6 +17,7 @@ import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.AppendStateLogRequest;
 import io.flotilla.wire.message.AssignmentReachedRequest;
 import io.flotilla.wire.message.BrokerStatusRequest;
+import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
@@ -46,6 +47,7 @@ import io.flotilla.wire.message.DescribeQueueRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
+import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeTablesRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
@@ -59,6 +61,7 @@ import io.flotilla.wire.message.ExplainAccessRequest;
 import io.flotilla.wire.message.ExportTableRequest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FindCoordinatorRequest;
+import io.flotilla.wire.message.FinishRestoreRequest;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForwardRequest;
 import io.flotilla.wire.message.GetTelemetrySubscriptionsRequest;
@@ -249,7 +252,10 @@ public enum ApiKey {
     EXPLAIN_ACCESS(ExplainAccessRequest.API),
     EXPORT_TABLE(ExportTableRequest.API),
     DESCRIBE_TABLES(DescribeTablesRequest.API),
-    VERIFY_TABLE(VerifyTableRequest.API);
+    VERIFY_TABLE(VerifyTableRequest.API),
+    DESCRIBE_SAVED_TOPIC(DescribeSavedTopicRequest.API),
+    CHECK_RESTORE(CheckRestoreRequest.API),
+    FINISH_RESTORE(FinishRestoreRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

@@ -86,9 +86,6 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
             Origin origin = new Origin(request.clusterId(), topicId, 0);
             RestorePoints points = new RestorePoints(objects);
             RestorePoint point = request.beforeRecovery() ? points.findBeforeRecovery(origin) : points.find(origin);
-            if (point.endOffset() == 0 && !point.isCopy() && point.problems().isEmpty()) {
-                return List.of("the store has nothing under " + origin.copyPrefix());
-            }
             return points.read(point, batch -> {
                 if (!batch.isControl()) {
                     Records.forEach(batch, MAX_DECOMPRESSED_BYTES, merge::add);

@@ -27,6 +27,12 @@ public final class RemoteStorageProperties {
                     + " see the same directory. S3 credentials come from where AWS's SDK looks, such as"
                     + " `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.");
 
+    public static final Property<StoreUrl> RESTORE_URL = Property.parsed(
+                    "remote.storage.restore.url", ValueType.STRING, StoreUrl.FORMS, StoreUrl::parse)
+            .emptyIsUnset()
+            .doc("Another cluster's store to restore from, as in a rehearsal. Brokers only read it, with the same S3"
+                    + " settings and credentials. Keep it while restored tiered topics have records there.");
+
     public static final Property<URI> ENDPOINT = Property.parsed(
                     "remote.storage.s3.endpoint",
                     ValueType.STRING,
@@ -82,6 +88,7 @@ public final class RemoteStorageProperties {
     static final List<Property<?>> ALL = List.of(
             ENABLE,
             URL,
+            RESTORE_URL,
             ENDPOINT,
             REGION,
             PATH_STYLE,
@@ -97,6 +104,7 @@ public final class RemoteStorageProperties {
     /** Whether users may put credentials into a property's value by mistake, so that no message may quote it. */
     public static boolean mayHoldCredentials(String name) {
         return name.equals(URL.name())
+                || name.equals(RESTORE_URL.name())
                 || name.equals(ENDPOINT.name())
                 || name.equals(IcebergProperties.CATALOG_URI.name());
     }

@@ -57,6 +57,11 @@ public record Tiering(
                 lag(TopicProperties.COPY_LAG_BYTES.value(topic, layers), localBytes));
     }
 
+    /** Whether a tiered topic delays or stops its uploads, and asks for no backup. */
+    public boolean lagsByChoice() {
+        return enabled && !backup && (!uploads || (copyLagMs != 0 && copyLagBytes != 0));
+    }
+
     private static long local(long localRetention, long retention) {
         return localRetention == AS_RETENTION ? retention : localRetention;
     }

@@ -1,6 +1,9 @@
 package io.flotilla.broker.features.objectstore;
 
+import io.flotilla.broker.api.tier.CheckRestoreHandler;
 import io.flotilla.broker.api.tier.DescribeRemoteHandler;
+import io.flotilla.broker.api.tier.DescribeSavedTopicHandler;
+import io.flotilla.broker.api.tier.FinishRestoreHandler;
 import io.flotilla.broker.api.tier.ListSavedTopicsHandler;
 import io.flotilla.broker.api.tier.RestoreClusterHandler;
 import io.flotilla.broker.api.tier.RestoreSchemasHandler;
@@ -57,7 +60,8 @@ public final class RestoreComponent implements Component {
                         new BackupContext(
                                 loop, services, parts.metadata(), parts::layers, this::leaderTerm, controller),
                         parts.replicas(),
-                        new GroupOffsets(groups, shares));
+                        new GroupOffsets(groups, shares),
+                        parts.controller());
     }
 
     private OptionalInt leaderTerm() {
@@ -73,6 +77,9 @@ public final class RestoreComponent implements Component {
     public List<Handler<?, ?>> handlers() {
         return List.of(
                 new ListSavedTopicsHandler(store, parts.metadata()),
+                new DescribeSavedTopicHandler(store, parts.environment().clock()),
+                new CheckRestoreHandler(store, offsets, parts.metadata(), parts.authorizer() != null),
+                new FinishRestoreHandler(controller),
                 new RestoreTopicHandler(
                         store,
                         offsets,

@@ -1,18 +1,17 @@
 package io.flotilla.broker.mirror.rules;
 
+import io.flotilla.broker.metadata.StateTopics;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -20,10 +19,6 @@ import java.util.stream.Collectors;
  * points into a changelog, so only its name ties it to its application. Immutable.
  */
 public final class GroupTopics {
-    /** What Kafka Streams appends to an application's id. */
-    private static final Pattern STREAMS_SUFFIX =
-            Pattern.compile("-.+-(changelog|repartition|(?i:subscription-(registration|response))(-\\d+)?-topic)");
-
     private static final int MAX_LISTED = 10;
     /** Half of what a link's pattern may have. */
     private static final int MAX_ADDED_CHARS = 4_096;
@@ -40,18 +35,8 @@ public final class GroupTopics {
     public GroupTopics(Map<String, Set<String>> committed, Set<String> groups, Set<String> topics) {
         committed.forEach((group, read) -> byGroup.put(
                 group, read.stream().filter(topics::contains).collect(Collectors.toCollection(TreeSet::new))));
-        topics.forEach(topic -> application(topic, groups).map(byGroup::get).ifPresent(needed -> needed.add(topic)));
-    }
-
-    /** The longest id wins, so that the state of {@code billing-v2} is not taken for that of {@code billing}. */
-    private static Optional<String> application(String topic, Set<String> groups) {
-        for (int end = topic.lastIndexOf('-'); end > 0; end = topic.lastIndexOf('-', end - 1)) {
-            if (groups.contains(topic.substring(0, end))
-                    && STREAMS_SUFFIX.matcher(topic.substring(end)).matches()) {
-                return Optional.of(topic.substring(0, end));
-            }
-        }
-        return Optional.empty();
+        topics.forEach(topic ->
+                StateTopics.streamsGroup(topic, groups).map(byGroup::get).ifPresent(needed -> needed.add(topic)));
     }
 
     public List<String> neededBy(String group) {

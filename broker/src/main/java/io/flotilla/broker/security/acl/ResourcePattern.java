@@ -28,7 +28,7 @@ public record ResourcePattern(ResourceType type, boolean prefixed, String name) 
     }
 
     /** Whether the pattern covers the resource of its type that has this name. */
-    boolean covers(String resource) {
+    public boolean covers(String resource) {
         return prefixed ? resource.startsWith(name) : name.equals(resource) || isWildcard();
     }
 

@@ -50,6 +50,10 @@ public final class Backups {
         folders.save(folder(origin, "manifests"), revision, partition::write);
     }
 
+    public boolean hasManifest(Origin origin) throws ObjectStoreException {
+        return !folders.listAll(folder(origin, "manifests")).isEmpty();
+    }
+
     /** The newest state of a partition. One that was restored and has not saved since is still at its base. */
     public SavedPartition partition(Origin origin) throws IOException {
         Optional<SavedPartition> saved = folders.newest(folder(origin, "manifests"), SavedPartition::read);

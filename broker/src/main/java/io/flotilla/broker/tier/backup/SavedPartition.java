@@ -20,8 +20,7 @@ public record SavedPartition(long logStartOffset, Manifest manifest) {
 
     /**
      * The state in which a restored log begins: it has no Raft entries, so its index is its end offset, and its term is above every
-     * leader epoch of its records. It starts at the first object that still exists, because retention may have deleted others since
-     * the save.
+     * leader epoch of its records. It starts at the first object that still exists.
      */
     public SavedPartition adopt(Predicate<RemoteObject> exists) {
         long end = endOffset();

@@ -6,20 +6,19 @@ import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectReader;
 import io.flotilla.log.remote.format.ObjectScan;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
  * What a restore brings back of one partition: its copy if there is one, and otherwise its tiered objects.
  *
- * @param missingObjects how many leave a gap in the restored log
+ * @param missingObjects how many the store has lost
  * @param problems name the missing and corrupt objects that are known
- * @param warnings name the missing tiered objects before its start. Retention can delete those before the leader saves its manifest.
  */
-public record RestorePoint(
-        SavedPartition tiered, SavedGeneration copy, int missingObjects, List<String> problems, List<String> warnings) {
+public record RestorePoint(SavedPartition tiered, SavedGeneration copy, int missingObjects, List<String> problems) {
     RestorePoint(SavedPartition tiered, SavedGeneration copy, List<String> problems) {
-        this(tiered, copy, 0, problems, List.of());
+        this(tiered, copy, 0, problems);
     }
 
     public boolean isCopy() {
@@ -36,6 +35,13 @@ public record RestorePoint(
 
     public List<RemoteObject> objects() {
         return isCopy() ? copy.generation().objects() : tiered.manifest().from(tiered.logStartOffset());
+    }
+
+    /** How many of its offsets some of its objects hold. */
+    public long offsetsIn(Collection<RemoteObject> some) {
+        return some.stream()
+                .mapToLong(object -> object.endOffset() - Math.max(object.baseOffset(), startOffset()))
+                .sum();
     }
 
     public long bytes() {

@@ -82,9 +82,33 @@ public final class RestorePoints {
 
     /** The state in which a restored partition would begin. It finds missing objects, but reads no records. */
     public RestorePoint find(Origin source) throws IOException {
-        RestorePoint point = adopt(saved(source));
+        RestorePoint point = adopt(expected(source));
         // A cluster that still runs may have replaced the objects between the two reads.
-        return point.problems().isEmpty() ? point : adopt(saved(source));
+        return point.problems().isEmpty() ? point : adopt(expected(source));
+    }
+
+    /** Leaders save a list of objects even for an empty partition, so a partition without one is not known to be empty. */
+    private RestorePoint expected(Origin source) throws IOException {
+        RestorePoint saved = saved(source);
+        boolean isOwn =
+                saved.objects().stream().anyMatch(object -> object.origin().equals(source));
+        if (isOwn || !saved.problems().isEmpty() || new Backups(store).hasManifest(source)) {
+            return saved;
+        }
+        Generations generations = new Generations(store, source);
+        String problem;
+        if (!saved.isCopy() && base(source).isEmpty()) {
+            problem = "none of its records return: the store has lost their list under %s, or they were never saved";
+        } else if (generations.newest().isEmpty()
+                && !store.list(saved.prefix(source), "").objects().isEmpty()) {
+            problem = "only the records of its last restore return: the store has lost the list of the others under %s";
+        } else {
+            return saved;
+        }
+        return new RestorePoint(
+                saved.tiered(),
+                saved.copy(),
+                List.of(problem.formatted(Origin.topicPrefix(source.clusterId(), source.topicId()))));
     }
 
     /** Like {@link #find}, but takes the copy that a forced recovery has superseded, if there is one. */
@@ -98,12 +122,13 @@ public final class RestorePoints {
         Predicate<RemoteObject> exists = object -> !missing.contains(object);
         SavedPartition tiered = saved.tiered().adopt(exists);
         SavedGeneration copy = saved.copy().with(saved.copy().generation().retain(exists));
-        Predicate<RemoteObject> isGap = object -> object.endOffset() > tiered.logStartOffset();
         List<String> problems = new ArrayList<>(saved.problems());
-        problems.addAll(describe(saved, missing.stream().filter(isGap)));
-        int gaps = (int) missing.stream().filter(isGap).count();
-        return new RestorePoint(
-                tiered, copy, gaps, problems, describe(saved, missing.stream().filter(isGap.negate())));
+        problems.addAll(describe(saved, missing.stream()));
+        if (!missing.isEmpty()) {
+            long all = saved.endOffset() - saved.startOffset();
+            problems.add("only %d of %d saved offsets return".formatted(all - saved.offsetsIn(missing), all));
+        }
+        return new RestorePoint(tiered, copy, missing.size(), problems);
     }
 
     private static List<String> describe(RestorePoint point, Stream<RemoteObject> missing) {
@@ -154,7 +179,7 @@ public final class RestorePoints {
         List<String> problems = new ArrayList<>(generations.missing());
         int missing = base.isCopy() ? problems.size() : missing(base).size();
         problems.addAll(generations.corrupt());
-        return new RestorePoint(base.tiered(), base.copy(), missing, problems, List.of());
+        return new RestorePoint(base.tiered(), base.copy(), missing, problems);
     }
 
     /**

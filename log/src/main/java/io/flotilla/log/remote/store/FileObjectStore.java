@@ -72,6 +72,21 @@ public final class FileObjectStore implements ObjectStore {
         }
     }
 
+    /**
+     * Opens a store for {@link #get} and {@link #list}, which then change nothing in it.
+     *
+     * @throws ObjectStoreException if the directory does not exist
+     */
+    public static FileObjectStore openForReading(FileSystem files, Path root) throws ObjectStoreException {
+        Supplier<UUID> noNames = () -> {
+            throw new IllegalStateException(root + " is open only for reading");
+        };
+        // At time 0, no unfinished file counts as abandoned.
+        FileObjectStore store = new FileObjectStore(files, root, noNames, () -> 0);
+        store.requireRoot();
+        return store;
+    }
+
     @Override
     public void put(String key, Content content) throws ObjectStoreException {
         Path file = pathOf(key);

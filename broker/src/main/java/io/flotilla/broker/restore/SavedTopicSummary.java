@@ -1,0 +1,82 @@
+package io.flotilla.broker.restore;
+
+import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.generation.RestorePoint;
+import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.wire.message.DescribeSavedTopicResponse;
+import io.flotilla.wire.message.SavedTopic;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Sums up a saved topic from its partitions' lists of objects. It reads no records. */
+public final class SavedTopicSummary {
+    private record Part(long newestMs, long saved, long expired, Optional<Fork> fork) {}
+
+    /** Where a restored partition came from, and how many offsets each side has saved since. */
+    private record Fork(Origin origin, long added, long addedAtOrigin) {}
+
+    private SavedTopicSummary() {}
+
+    /** Fails with {@link io.flotilla.broker.request.ApiException}. A topic that the store lacks has no records. */
+    public static CompletableFuture<DescribeSavedTopicResponse> read(
+            RemoteCalls store, String clusterId, UUID topicId, long nowMs) {
+        return store.run(objects -> new Backups(objects)
+                        .topic(clusterId, topicId)
+                        .orElse(SavedTopic.builder().build()))
+                .thenCompose(topic -> Futures.gather(
+                        IntStream.range(0, topic.partitions())
+                                .mapToObj(number -> new Origin(clusterId, topicId, number))
+                                .toList(),
+                        partition -> store.run(
+                                objects -> part(new RestorePoints(objects), partition, keptFromMs(topic, nowMs)))))
+                .thenApply(SavedTopicSummary::sum);
+    }
+
+    private static long keptFromMs(SavedTopic topic, long nowMs) {
+        return topic.retentionMs() < 0 || topic.cleanupPolicy().equals("compact")
+                ? Long.MIN_VALUE
+                : nowMs - topic.retentionMs();
+    }
+
+    private static Part part(RestorePoints points, Origin partition, long keptFromMs) throws IOException {
+        RestorePoint saved = points.saved(partition);
+        return new Part(
+                saved.maxTimestamp(),
+                saved.endOffset() - saved.startOffset(),
+                saved.offsetsIn(saved.objects().stream()
+                        .takeWhile(object -> object.newestMs() < keptFromMs)
+                        .toList()),
+                saved.problems().isEmpty() ? fork(points, partition, saved.endOffset()) : Optional.empty());
+    }
+
+    private static Optional<Fork> fork(RestorePoints points, Origin partition, long endOffset) throws IOException {
+        RestorePoint base = points.base(partition).orElse(null);
+        if (base == null || base.objects().isEmpty()) {
+            return Optional.empty();
+        }
+        Origin origin = base.objects().get(base.objects().size() - 1).origin();
+        return Optional.of(new Fork(
+                origin,
+                endOffset - base.endOffset(),
+                Math.max(0, points.saved(origin).endOffset() - base.endOffset())));
+    }
+
+    private static DescribeSavedTopicResponse sum(List<Part> parts) {
+        List<Fork> forks = parts.stream().flatMap(part -> part.fork().stream()).toList();
+        DescribeSavedTopicResponse.Builder sum = DescribeSavedTopicResponse.builder()
+                .newestRecordMs(parts.stream().mapToLong(Part::newestMs).max().orElse(-1))
+                .saved(parts.stream().mapToLong(Part::saved).sum())
+                .expired(parts.stream().mapToLong(Part::expired).sum())
+                .added(forks.stream().mapToLong(Fork::added).sum())
+                .addedAtOrigin(forks.stream().mapToLong(Fork::addedAtOrigin).sum());
+        forks.stream().map(Fork::origin).findFirst().ifPresent(origin -> sum.originClusterId(origin.clusterId())
+                .originTopicId(origin.topicId()));
+        return sum.build();
+    }
+}

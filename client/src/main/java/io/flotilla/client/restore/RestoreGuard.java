@@ -1,0 +1,133 @@
+package io.flotilla.client.restore;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.message.CheckRestoreRequest;
+import io.flotilla.wire.message.CheckRestoreResponse;
+import io.flotilla.wire.message.DescribeSavedTopicResponse;
+import io.flotilla.wire.message.FinishRestoreRequest;
+import io.flotilla.wire.message.FinishRestoreResponse;
+import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Looks for each {@link RestoreRisk} before a restore, and records the restore's end. Methods throw {@link ClientException}. */
+public final class RestoreGuard {
+    /** How much of a backup a command restores. Naming a topic always means that it should return. */
+    public enum Scope {
+        ONE_TOPIC,
+        ALL_TOPICS,
+        CLUSTER
+    }
+
+    private final Restore restore;
+    private final KafkaClient client;
+    private final Scope scope;
+    private final Map<Source, List<Topic>> topics;
+    private final Map<RestoreRisk, List<String>> findings = new EnumMap<>(RestoreRisk.class);
+
+    public RestoreGuard(Restore restore, Scope scope, Map<Source, List<Topic>> topics) {
+        this.restore = restore;
+        this.client = restore.client;
+        this.scope = scope;
+        this.topics = topics;
+    }
+
+    /** Throws if there is a risk that the operator has not accepted. A dry run only warns. */
+    public void check() {
+        if (!restore.saved.hasChecks()) {
+            restore.warnings()
+                    .add("ACLs, state topics and retention are not checked below format version "
+                            + FormatGate.RESTORE_CHECKS.since());
+            return;
+        }
+        topics.forEach(this::inspect);
+        List<String> stops = findings.entrySet().stream()
+                .map(risk -> risk.getKey().describe(risk.getValue()))
+                .toList();
+        if (!stops.isEmpty() && !restore.options.dryRun()) {
+            throw ClientException.fatal(String.join("\n", stops) + "\nNothing was restored.");
+        }
+        restore.warnings().addAll(stops);
+    }
+
+    private void inspect(Source source, List<Topic> chosen) {
+        CheckRestoreResponse found = ask(source, chosen);
+        if (found.finished()
+                && scope != Scope.ONE_TOPIC
+                && !restore.options.accepted().contains(RestoreRisk.REPEATED)) {
+            found.absent().forEach(topic -> add(RestoreRisk.REPEATED, "topic " + topic));
+            restore.changeNothing();
+            restore.warnings().add("this restore finished earlier, so it changes nothing unless you add --again");
+        }
+        found.withoutAcls().forEach(finding -> add(RestoreRisk.NO_ACLS, finding));
+        found.withoutState().forEach(finding -> add(RestoreRisk.NO_STATE, finding));
+        Set<String> absent = Set.copyOf(found.absent());
+        for (int i = 0; i < chosen.size(); i++) {
+            Topic topic = chosen.get(i);
+            if (absent.contains(topic.name())) {
+                restore.progress.show((double) i / chosen.size(), "checking topic " + topic.name());
+                inspectRetention(topic);
+            }
+        }
+    }
+
+    private void inspectRetention(Topic topic) {
+        DescribeSavedTopicResponse records = BackupSummary.describe(client, topic);
+        if (records.expired() > 0 && restore.options.keepExpired()) {
+            restore.keepForever(topic);
+        } else if (records.expired() > 0) {
+            add(
+                    RestoreRisk.EXPIRED,
+                    "topic %s: %d of %d offsets are past retention.ms"
+                            .formatted(topic.name(), records.expired(), records.saved()));
+        }
+    }
+
+    private void add(RestoreRisk risk, String finding) {
+        if (!restore.options.accepted().contains(risk)) {
+            findings.computeIfAbsent(risk, first -> new ArrayList<>()).add(finding);
+        }
+    }
+
+    private CheckRestoreResponse ask(Source source, List<Topic> chosen) {
+        CheckRestoreRequest request = new CheckRestoreRequest(
+                source.clusterId(),
+                source.backupId(),
+                scope == Scope.CLUSTER,
+                chosen.stream()
+                        .filter(topic -> !SavedTopics.isSchemas(topic))
+                        .map(topic -> new CheckRestoreRequest.Topic(topic.name(), topic.topicId()))
+                        .toList());
+        return client.retrying(() -> {
+            CheckRestoreResponse response = client.call(request, CheckRestoreResponse.class);
+            client.check(
+                    response.errorCode(), "checking the restore", response.errorMessage(), Operation.ALTER.onCluster());
+            return response;
+        });
+    }
+
+    /** Records the restore as finished, unless a step failed that repeating it can complete. */
+    public void finish() {
+        if (scope == Scope.ONE_TOPIC || !restore.saved.hasChecks() || !restore.isFinished()) {
+            return;
+        }
+        for (Source source : topics.keySet()) {
+            FinishRestoreRequest request =
+                    new FinishRestoreRequest(source.clusterId(), source.backupId(), scope == Scope.CLUSTER);
+            restore.attempt(() -> client.retry(() -> {
+                FinishRestoreResponse response = client.call(request, FinishRestoreResponse.class);
+                client.check(
+                        response.errorCode(),
+                        "finishing the restore",
+                        response.errorMessage(),
+                        Operation.ALTER.onCluster());
+            }));
+        }
+    }
+}

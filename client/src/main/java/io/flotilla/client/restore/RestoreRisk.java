@@ -1,0 +1,33 @@
+package io.flotilla.client.restore;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** What stops a restore before it changes anything, unless the operator accepts it. */
+public enum RestoreRisk {
+    NO_ACLS("topics would return without their ACLs", "Set up the ACLs first, or add --without-acls."),
+    NO_STATE(
+            "applications would resume without their state, and compute wrong results",
+            "To go on, add --without-state, and reset them before they start."),
+    EXPIRED(
+            "retention would delete restored records at once",
+            "Add --keep-expired to set retention.ms=-1 on these topics, or --drop-expired to let the records go."),
+    REPEATED("this restore finished earlier, and would bring back what was deleted since", "To go on, add --again.");
+
+    private static final int MAX_FINDINGS = 20;
+
+    private final String consequence;
+    private final String advice;
+
+    RestoreRisk(String consequence, String advice) {
+        this.consequence = consequence;
+        this.advice = advice;
+    }
+
+    String describe(List<String> findings) {
+        return consequence + ":\n  "
+                + findings.stream().limit(MAX_FINDINGS).collect(Collectors.joining("\n  "))
+                + (findings.size() > MAX_FINDINGS ? "\n  and " + (findings.size() - MAX_FINDINGS) + " more" : "")
+                + "\n  " + advice;
+    }
+}

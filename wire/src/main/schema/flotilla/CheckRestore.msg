@@ -1,0 +1,45 @@
+# What the restore commands ask before and after they restore. Since format version 6.
+# The metadata leader answers. Each request needs ALTER on the cluster.
+
+# Sums up the saved partitions of a topic. Counts are of offsets.
+api 32140 DescribeSavedTopic versions 0 flexible 0+
+request
+  clusterId          string
+  topicId            uuid
+response
+  errorCode          int16
+  errorMessage       string? = null
+  newestRecordMs     int64 = -1    # -1 without records
+  saved              int64
+  expired            int64         # past the topic's retention.ms
+  originClusterId    string        # empty unless its cluster restored it with records
+  originTopicId      uuid
+  added              int64         # since that restore
+  addedAtOrigin      int64         # likewise; this topic lacks them
+
+# Finds what would be unsafe about restoring these topics together. Changes nothing.
+api 32141 CheckRestore versions 0 flexible 0+
+request
+  clusterId          string
+  backupId           uuid          # zero if it saved only tiered topics
+  wholeCluster       bool          # its ACLs and its other topics return too
+  topics             []Topic
+    name             string
+    topicId          uuid
+response
+  errorCode          int16
+  errorMessage       string? = null
+  finished           bool          # FinishRestore has named this backup
+  absent             []string      # the topics of the request that this cluster has not restored, or has deleted since
+  withoutAcls        []string      # in words for the operator
+  withoutState       []string      # likewise
+
+# Records that a restore of all topics of a backup has run to its end.
+api 32142 FinishRestore versions 0 flexible 0+
+request
+  clusterId          string
+  backupId           uuid
+  wholeCluster       bool
+response
+  errorCode          int16
+  errorMessage       string? = null
