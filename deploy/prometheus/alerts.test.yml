@@ -29,6 +29,7 @@ tests:
       - {series: 'flotilla_remote_write_errors_total{job="flotilla",instance="b1"}', values: 0+2x40}
       - {series: 'flotilla_remote_upload_lag_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
       - {series: 'flotilla_backup_lag_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
+      - {series: 'flotilla_remote_lost_objects_total{job="flotilla",instance="b1"}', values: 0 9+0x39}
       - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="stopped"}', values: 1+0x40}
       - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="source_unavailable"}', values: 2+0x40}
       - {series: 'flotilla_mirror_lag_seconds{job="flotilla",instance="b1",link="old"}', values: 0+60x40}
@@ -61,7 +62,8 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMemoryPoolRefusing",severity="warning",job="flotilla",instance="b1",pool="groups"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectStoreUnreachable",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaUploadsBehind",severity="warning",job="flotilla",instance="b1"}'}
-          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaBackupBehind",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaBackupBehind",severity="warning",job="flotilla"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectsLost",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorStopped",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorSourceUnavailable",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorLag",severity="warning",job="flotilla",link="old"}'}
@@ -94,6 +96,8 @@ tests:
       - {series: 'flotilla_remote_write_errors_total{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_remote_upload_lag_seconds{job="flotilla",instance="b1"}', values: 60+0x40}
       - {series: 'flotilla_backup_lag_seconds{job="flotilla",instance="b1"}', values: 60+0x40}
+      - {series: 'flotilla_remote_lost_objects_total{job="flotilla",instance="b1"}', values: 9+0x40}
+      - {series: 'flotilla_backup_lost_partitions{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="stopped"}', values: 0+0x40}
       - {series: 'flotilla_mirror_partitions{job="flotilla",instance="b1",link="old",state="source_unavailable"}', values: 0+0x10 2 2 0+0x27}
       - {series: 'flotilla_mirror_lag_seconds{job="flotilla",instance="b1",link="old"}', values: 0+0x10 900 600 400 1+0x26}

@@ -178,8 +178,17 @@ groups:
           summary: Records have waited more than 15 minutes for their upload
           description: "A restore would lack them. The broker log names the cause; if there is none, the store is too slow."
 
+      - alert: FlotillaObjectsLost
+        expr: flotilla_backup_lost_partitions > 0 or increase(flotilla_remote_lost_objects_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The object store has lost saved objects
+          description: "Check the bucket's lifecycle rules. flotilla cluster health names what the brokers could not save again."
+
       - alert: FlotillaBackupBehind
-        expr: flotilla_backup_lag_seconds > 900
+        # The lag moves to another broker with the leadership.
+        expr: max by (job) (flotilla_backup_lag_seconds) > 900
         for: 5m
         labels: {severity: warning}
         annotations:

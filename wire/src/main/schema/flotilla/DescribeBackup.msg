@@ -2,6 +2,8 @@
 # A lag is the age of the oldest unsaved change, and 0 if there is none.
 api 32076 DescribeBackup versions 0 flexible 0+
 request
+  spotCheck        bool tag 0      # first look for a few saved objects in the store, for up to a second
+  onlyAlerts       bool tag 1      # leave out lags, topics and partitions
 response
   errorCode        int16
   hasStore         bool
@@ -22,3 +24,8 @@ response
     lagMs          int64
     storedBytes    int64
     problem        string? = null
+    lost           bool tag 0      # the problem is that the store has lost objects
+  alerts           []Alert tag 0
+    kind           string          # a finding of the health check, such as BACKUP_LOST
+    partition      string          # such as orders-0; empty if it concerns no partition
+    message        string

@@ -99,12 +99,39 @@ public final class LogTiering {
         return plan(uploadOffset(), uploadLimit(), origin, term, nonce, maxBytes, nowMs);
     }
 
+    /** Whether the segments still have all batches of an object. */
+    public boolean holds(RemoteObject object) {
+        return object.baseOffset() >= log.offsetAfter(log.firstIndex() - 1);
+    }
+
+    /**
+     * Plans an object of the manifest again. Requires {@link #holds}. The result differs if compaction has changed the batches, or if
+     * another {@code maxBytes} gives other blocks.
+     */
+    public PlannedUpload repeatUpload(RemoteObject object, int maxBytes) {
+        return plan(
+                object.baseOffset(),
+                object.endOffset(),
+                object.origin(),
+                object.term(),
+                object.nonce(),
+                maxBytes < ObjectWriter.FULL_BLOCKS_BYTES ? maxBytes : Integer.MAX_VALUE,
+                Long.MAX_VALUE,
+                object.uploadedMs());
+    }
+
     PlannedUpload plan(long from, long limit, Origin origin, int term, long nonce, int maxBytes, long nowMs) {
+        return plan(from, limit, origin, term, nonce, maxBytes, maxBytes, nowMs);
+    }
+
+    /** @param fileBytes the plan takes no further segment once it has this many bytes, Raft's entries included */
+    private PlannedUpload plan(
+            long from, long limit, Origin origin, int term, long nonce, int maxBytes, long fileBytes, long nowMs) {
         List<Segment> segments = log.state().segments();
         List<FileRange> ranges = new ArrayList<>();
         long end = from;
         long bytes = 0;
-        for (int i = segmentOf(from); end < limit && bytes < maxBytes; i++) {
+        for (int i = segmentOf(from); end < limit && bytes < fileBytes; i++) {
             Segment segment = segments.get(i);
             long start = segment.positionBefore(end);
             boolean closed = segment.index() == null && log.reads().fileEnd(i) == segment.size();

@@ -113,7 +113,9 @@ class BackupTest {
         });
         backup.store.slowDown(60 * SimWorld.MILLIS);
         backup.tier.set(Map.of("backup.enable", "false"));
-        backup.tier.await(() -> !replica.isLeading());
+        backup.tier.await(() -> !replica.isLeading()
+                || Stream.of(1, 2, 3)
+                        .anyMatch(id -> id != leader && backup.tier.replica(id).isLeading()));
         assertThat(backup.objectKeys()).isEqualTo(before);
 
         backup.tier.await(() -> backup.objectKeys().isEmpty());

@@ -91,6 +91,8 @@ class TieredStorageTest {
     @MethodSource("waysToStopUploads")
     void orphansAreSweptIfUploadsStopBeforeTheFirstOneCommits(Map<String, String> settings) {
         TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        // A leader reads the saved manifest before its first upload.
+        tier.cluster.run(500);
         tier.store.fail(1);
         tier.write(12);
         assertThat(tier.set(settings)).isEqualTo(ErrorCode.NONE);

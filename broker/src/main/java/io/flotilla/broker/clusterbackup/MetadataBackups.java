@@ -3,6 +3,7 @@ package io.flotilla.broker.clusterbackup;
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.flotilla.broker.clusterbackup.StateAudit.SavedFolder;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -13,12 +14,15 @@ import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedTopic;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Has the metadata leader save the cluster's state and the settings of saved topics whenever they change. Runs on the metadata loop. */
@@ -30,6 +34,9 @@ final class MetadataBackups {
 
     /** Likewise; null if it is not known. */
     private @Nullable ClusterState state;
+
+    /** The topics whose saved settings the store has lost since the last poll; zero stands for the cluster's state. */
+    private final Set<UUID> lost = new HashSet<>();
 
     private Revision complete = Revision.ONLY;
     private int term;
@@ -43,6 +50,7 @@ final class MetadataBackups {
 
     /** Saves what has changed, one object at a time, and stops at the first failure. Calls must not overlap. */
     CompletableFuture<Void> poll() {
+        forgetLost();
         MetadataImage image = context.image();
         Revision revision = context.revision(image);
         if (revision == null || revision.equals(complete)) {
@@ -69,6 +77,40 @@ final class MetadataBackups {
                 });
     }
 
+    private void forgetLost() {
+        if (!lost.isEmpty()) {
+            complete = Revision.ONLY;
+            state = lost.contains(ZERO_UUID) ? null : state;
+            topics.keySet().removeAll(lost);
+            lost.clear();
+        }
+    }
+
+    /** What this broker has saved as the current metadata leader. */
+    Stream<SavedFolder> folders() {
+        MetadataImage image = context.image();
+        return Stream.concat(Stream.of(ZERO_UUID), topics.keySet().stream())
+                .filter(id -> revisionIfSaved(id).isPresent())
+                .map(id -> new SavedFolder(
+                        id.equals(ZERO_UUID)
+                                ? Backups.clusterFolder(image.clusterId(), image.backupId())
+                                : Backups.topicFolder(image.clusterId(), id),
+                        () -> revisionIfSaved(id),
+                        () -> lost.add(id)));
+    }
+
+    private Optional<Revision> revisionIfSaved(UUID id) {
+        MetadataImage image = context.image();
+        boolean isSaved = id.equals(ZERO_UUID)
+                ? state != null
+                : image.topic(id) != null
+                        && topics.getOrDefault(id, Optional.empty())
+                                .filter(topic -> topic.partitions() > 0)
+                                .isPresent();
+        return Optional.ofNullable(context.revision(image))
+                .filter(now -> isSaved && !lost.contains(id) && now.term() == term);
+    }
+
     /** The age of the oldest change that a poll has seen and not saved, in milliseconds. Any thread. */
     long behindMs() {
         Long since = changedMs;
@@ -76,7 +118,7 @@ final class MetadataBackups {
     }
 
     boolean isCaughtUp() {
-        return complete.equals(context.revision(context.image()));
+        return lost.isEmpty() && complete.equals(context.revision(context.image()));
     }
 
     private CompletableFuture<Void> saveState(MetadataImage image, ConfigLayers layers, Revision revision) {

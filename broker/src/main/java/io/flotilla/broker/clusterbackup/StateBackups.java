@@ -11,6 +11,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.broker.tier.BackupAlert;
 import io.flotilla.broker.tier.TierSettings;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.OffsetFolders;
@@ -19,6 +20,7 @@ import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ public final class StateBackups {
     private final BackupContext context;
     private final MetadataBackups metadata;
     private final OffsetBackups offsets;
+    private final StateAudit audit;
     private final List<PeriodicTask> tasks;
 
     /**
@@ -48,7 +51,9 @@ public final class StateBackups {
         this.metadata = new MetadataBackups(context);
         this.offsets = new OffsetBackups(context, replicas, groups, brokers);
         TierSettings settings = context.tier().settings();
+        this.audit = new StateAudit(context, () -> metadata.folders().toList());
         this.tasks = List.of(
+                task(settings.pollMs(), "check the cluster's state in", audit::poll),
                 task(settings.pollMs(), "save the cluster's state to", metadata::poll),
                 task(
                         Math.min(settings.pollMs(), settings.backupIntervalMs()),
@@ -75,6 +80,21 @@ public final class StateBackups {
         return Math.max(metadata.behindMs(), offsets.behindMs());
     }
 
+    /** Checks one saved object. Call it on the metadata loop. */
+    public CompletableFuture<Void> spotCheck() {
+        return audit.spotCheck();
+    }
+
+    /** Call it on the metadata loop. */
+    public Optional<BackupAlert> alert() {
+        long lagMs = behindMs();
+        return audit.problem()
+                .map(problem -> new BackupAlert(BackupAlert.Kind.BACKUP_FAILING, "", problem))
+                .or(() -> lagMs > context.tier().settings().maxLagMs()
+                        ? Optional.of(BackupAlert.behind("", lagMs))
+                        : Optional.empty());
+    }
+
     /** Unlike {@link #behindMs}, this covers every change that the broker knew before the call. */
     public CompletableFuture<Status> status() {
         return completedFuture(offsets)
@@ -83,10 +103,10 @@ public final class StateBackups {
     }
 
     private Status status(boolean hasAllOffsets) {
-        long clusterMs = metadata.isCaughtUp() ? 0 : Math.max(1, metadata.behindMs());
+        long clusterMs = metadata.isCaughtUp() && !audit.isInDoubt() ? 0 : Math.max(1, metadata.behindMs());
         return new Status(
                 context.leaderTerm().get().isPresent() ? clusterMs : -1,
-                hasAllOffsets ? 0 : Math.max(1, offsets.behindMs()),
+                hasAllOffsets && !audit.isInDoubt() ? 0 : Math.max(1, offsets.behindMs()),
                 context.layers().apply(context.image()).value(UploadProperties.BACKUP_USERS));
     }
 

@@ -30,6 +30,9 @@ public final class RecordDeletion {
     /** A start that retention asked for is not committed yet. */
     private boolean retaining;
 
+    private int keepLocalTerm = -1;
+    private long keepLocalOffset;
+
     RecordDeletion(Replica replica, PartitionLog log, Appender appender, Clock clock) {
         this.replica = replica;
         this.log = log;
@@ -53,6 +56,12 @@ public final class RecordDeletion {
         } else {
             appender.startLogAt(offset, deadlineNanos, done);
         }
+    }
+
+    /** Stops local retention at an offset during one term, because the store has lost the records from there on. */
+    public void keepLocal(int term, long offset) {
+        keepLocalTerm = term;
+        keepLocalOffset = offset;
     }
 
     /** Holds the log's start for the topic's Iceberg table. */
@@ -159,7 +168,7 @@ public final class RecordDeletion {
                 tiering.localRetentionMs(),
                 tiering.localRetentionBytes(),
                 clock.millis(),
-                manifest.endOffset());
+                Math.min(manifest.endOffset(), keepLocalTerm == replica.term() ? keepLocalOffset : Long.MAX_VALUE));
         ManifestChange change = new ManifestChange.LocalStart(start);
         if (start > Math.max(logStart, log.localStartOffset()) && manifest.accepts(change)) {
             retaining = true;

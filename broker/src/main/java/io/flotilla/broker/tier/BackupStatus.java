@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param savedOffset where a restore would end; -1 if the leader knows of no backup yet
  * @param lagMs the age of the oldest unsaved record; 0 if there is none
  * @param problem why the backup does not advance, or null
+ * @param lost whether the problem is that the store has lost objects
  */
 public record BackupStatus(
         PartitionId id,
@@ -16,4 +17,5 @@ public record BackupStatus(
         long highWatermark,
         long lagMs,
         long storedBytes,
-        @Nullable String problem) {}
+        @Nullable String problem,
+        boolean lost) {}

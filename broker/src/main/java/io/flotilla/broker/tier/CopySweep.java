@@ -1,13 +1,11 @@
 package io.flotilla.broker.tier;
 
-import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
-import io.flotilla.log.remote.RemoteObject;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Deletes the objects of a partition's copy that no restore will read: replaced generations, expired records, failed uploads, and the
- * whole copy once the topic no longer asks for it. It also notices missing objects.
+ * whole copy once the topic no longer asks for it.
  *
  * <p>It first saves the generation, which overrules late saves of this and earlier terms. Then it confirms its leadership, so every
  * successor reads that save or a later one, and cannot build on the objects that go.
@@ -79,13 +77,8 @@ final class CopySweep implements Job {
             copy.draft = null;
         }
         return copy.save(kept.generation(), kept.savedMs())
-                .thenCompose(nothing -> replica.confirm())
-                .thenCompose(confirmed -> {
-                    if (!confirmed) {
-                        throw new NotLeaderException(replica.name() + " cannot confirm its leadership");
-                    }
-                    return copy.call(this::list);
-                })
+                .thenCompose(nothing -> leader.confirm())
+                .thenCompose(nothing -> copy.call(this::list))
                 .thenCompose(this::sweep);
     }
 
@@ -101,12 +94,7 @@ final class CopySweep implements Job {
 
     private CompletableFuture<Void> sweep(Listing listed) {
         Set<String> unnamed = new LinkedHashSet<>(listed.keys());
-        copy.missingKey = null;
-        for (RemoteObject object : copy.saved().generation().objects()) {
-            if (!unnamed.remove(object.copyKey())) {
-                copy.missingKey = object.copyKey();
-            }
-        }
+        copy.saved().generation().objects().forEach(object -> unnamed.remove(object.copyKey()));
         if (copy.draft != null) {
             copy.draft.objects().forEach(object -> unnamed.remove(object.copyKey()));
         }

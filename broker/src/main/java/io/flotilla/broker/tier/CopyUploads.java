@@ -69,6 +69,7 @@ final class CopyUploads implements Job {
         Generation saved = copy.saved().generation();
         return copy.draft != null
                 || !copy.saved().exists()
+                || copy.isListLost
                 || saved.startOffset() != leader.log().logStartOffset()
                 || isWornOut()
                 || leader.log().backup().hasDivergedFrom(saved)

@@ -30,6 +30,15 @@ record Leadership(ReplicaView replica, int term, Origin origin) {
         }
     }
 
+    /** Fails unless a majority still follows this leader. Call it on the replica's loop, where it also completes. */
+    CompletableFuture<Void> confirm() {
+        return replica.confirm().thenAccept(confirmed -> {
+            if (!confirmed || !isCurrent()) {
+                throw new NotLeaderException(replica.name() + " cannot confirm its leadership");
+            }
+        });
+    }
+
     /** Commits a change of the manifest. Call it on the replica's loop, where it also completes. */
     CompletableFuture<Void> commit(ManifestChange change) {
         requireCurrent();

@@ -46,7 +46,9 @@ final class ManifestBackup implements Job {
         return services.store()
                 .run(leader.replica().loop(), store -> {
                     leader.requireCurrent();
-                    new Backups(store).savePartition(leader.origin(), revision, partition);
+                    if (!new Backups(store).savePartition(leader.origin(), revision, partition)) {
+                        throw new IllegalStateException(Backups.describeNewer(Backups.manifestFolder(leader.origin())));
+                    }
                     return partition;
                 })
                 .thenAccept(this::saved);
@@ -55,6 +57,12 @@ final class ManifestBackup implements Job {
     /** Where a restore from the manifest would end; -1 before this term's first save. */
     long savedEndOffset() {
         return Math.max(savedStart, savedEnd);
+    }
+
+    /** Makes the next save due, because the store has lost the last. */
+    void forget() {
+        savedStart = -1;
+        savedEnd = -1;
     }
 
     private void saved(SavedPartition partition) {

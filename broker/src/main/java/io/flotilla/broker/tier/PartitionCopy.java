@@ -2,6 +2,7 @@ package io.flotilla.broker.tier;
 
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.log.remote.Generation;
@@ -44,6 +45,8 @@ final class PartitionCopy {
     /** The key of an object that the saved generation names and the store lacks, or null. */
     @Nullable
     String missingKey;
+    /** The store has lost the saved generation's list. */
+    boolean isListLost;
 
     PartitionCopy(Leadership leader, StoreCalls store, IntSupplier formatVersion) {
         this.leader = leader;
@@ -82,7 +85,9 @@ final class PartitionCopy {
     /** Reads what earlier leaders saved. */
     CompletableFuture<Void> load() {
         return call(this::read).thenAccept(found -> {
-            if (found.isPresent() && found.get().term() > leader.term()) {
+            // A log that was restored from a file copy repeats terms.
+            if (found.isPresent()
+                    && (found.get().term() > leader.term() || found.get().lastUploadTerm() == leader.term())) {
                 throw diverged();
             }
             loaded = true;
@@ -123,10 +128,7 @@ final class PartitionCopy {
     private IllegalStateException diverged() {
         loaded = false;
         set(SavedGeneration.NONE);
-        return new IllegalStateException(
-                "its backup has records that its log has lost, so the backup stays as it is. Restore what you need into"
-                        + " another cluster. Then delete " + Generations.folder(leader.origin())
-                        + " in the object store to start a new backup");
+        return new IllegalStateException(Backups.describeNewer(Generations.folder(leader.origin())));
     }
 
     /** Makes a generation the one that a restore takes. */
@@ -148,6 +150,7 @@ final class PartitionCopy {
                         missingKey = null;
                     }
                     inStore = true;
+                    isListLost = false;
                     set(stored);
                 });
     }

@@ -9,6 +9,7 @@ public final class TierMetrics {
     final Counter uploadedBytes;
     final Counter uploadedObjects;
     final Counter deletedObjects;
+    final Counter lostObjects;
     final Counter errors;
     final Gauge reachable;
     final Gauge lagBytes;
@@ -19,6 +20,8 @@ public final class TierMetrics {
         uploadedBytes = metrics.counter("flotilla_remote_uploaded_bytes", "Bytes uploaded to the object store");
         uploadedObjects = metrics.counter("flotilla_remote_uploaded_objects", "Objects uploaded to the object store");
         deletedObjects = metrics.counter("flotilla_remote_deleted_objects", "Objects deleted from the object store");
+        lostObjects = metrics.counter(
+                "flotilla_remote_lost_objects", "Saved objects that this broker found missing or corrupt");
         errors = metrics.counter("flotilla_remote_write_errors", "Failed uploads, deletions and listings of objects");
         reachable = metrics.gauge(
                 "flotilla_remote_store_reachable", "1 if the last upload, deletion or listing of objects succeeded");

@@ -9,6 +9,7 @@ public record TierServices(
         StoreCalls store,
         TierSettings settings,
         TierMetrics metrics,
+        StoreLosses losses,
         LogThrottle logThrottle) {
     /** Monotonic time in milliseconds. */
     public long elapsedMs() {

@@ -2,6 +2,7 @@ package io.flotilla.broker.tier;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.UploadProperties;
+import java.util.concurrent.TimeUnit;
 
 /** A broker's settings for uploads and sweeps; see {@link UploadProperties}. */
 public record TierSettings(
@@ -31,6 +32,21 @@ public record TierSettings(
     /** The time between two rounds of {@link CopyUploads}, in milliseconds. */
     long copyIntervalMs() {
         return Math.min(uploadIntervalMs, backupIntervalMs);
+    }
+
+    /** The time between two spot checks for lost objects, in milliseconds: 30 s by default. */
+    public long spotCheckMs() {
+        return Math.max(maxBackoffMs(), sweepIntervalMs / 120);
+    }
+
+    /** The time between two audits while objects keep disappearing, in milliseconds: 5 minutes by default. */
+    long minAuditPauseMs() {
+        return Math.max(pollMs(), sweepIntervalMs / 12);
+    }
+
+    /** The lag from which a backup is far behind, in milliseconds. */
+    public long maxLagMs() {
+        return Math.max(TimeUnit.MINUTES.toMillis(15), 2 * (uploadIntervalMs + backupIntervalMs));
     }
 
     /** The longest pause after failures, and the time between two probes of the store, in milliseconds. */

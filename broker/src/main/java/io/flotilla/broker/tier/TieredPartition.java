@@ -3,11 +3,16 @@ package io.flotilla.broker.tier;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.tier.BackupAlert.Kind;
 import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.broker.tier.generation.Slots;
 import io.flotilla.log.remote.Manifest;
+import io.flotilla.wire.record.BatchCursor;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +57,9 @@ final class TieredPartition {
     private final Uploads uploads;
     private final ManifestBackup manifestBackup;
     private final PartitionCopy copy;
+    private final RollbackCheck rollbackCheck;
+    private final TieredRepair repair;
+    private final List<PartitionAudit> audits;
     private final BackupLag backupLag = new BackupLag();
 
     /** The job that ran last is at the end. */
@@ -64,13 +72,30 @@ final class TieredPartition {
 
     private long storedBytes;
     private volatile Gauges gauges = Gauges.NONE;
+    private volatile Optional<BackupAlert> alert = Optional.empty();
+    private volatile boolean canSpotCheck;
 
-    TieredPartition(Leadership leader, TierServices services, IntSupplier formatVersion, Slots copySlots) {
+    /** The high watermark at the start of the term; -1 once the lag accounts for earlier leaders. */
+    private long inheritedOffset;
+
+    /** @param outageMs for how long this broker has been unable to reach the store */
+    TieredPartition(
+            Leadership leader, TierServices services, IntSupplier formatVersion, Slots copySlots, long outageMs) {
         this.leader = leader;
         this.services = services;
         this.uploads = new Uploads(leader, services);
         this.manifestBackup = new ManifestBackup(leader, services);
         this.copy = new PartitionCopy(leader, services.store(), formatVersion);
+        this.rollbackCheck = new RollbackCheck(leader, services.store());
+        this.repair = new TieredRepair(leader, uploads, manifestBackup, services);
+        this.audits = List.of(
+                new PartitionAudit(leader, repair, services),
+                new PartitionAudit(leader, new AuditedCopy(leader, copy), services));
+        this.inheritedOffset = leader.replica().highWatermark();
+        backupLag.inherit(inheritedOffset, services.elapsedMs() - outageMs);
+        turns.add(new Turn(rollbackCheck));
+        audits.forEach(audit -> turns.add(new Turn(audit)));
+        turns.add(new Turn(repair));
         turns.add(new Turn(uploads));
         turns.add(new Turn(manifestBackup));
         turns.add(new Turn(new Expiry(leader, services.store())));
@@ -89,19 +114,67 @@ final class TieredPartition {
         return gauges;
     }
 
+    /** As of the last poll. Any thread. */
+    Optional<BackupAlert> alert() {
+        return alert;
+    }
+
+    /** As of the last poll. Any thread. */
+    boolean canSpotCheck() {
+        return canSpotCheck;
+    }
+
+    /** See {@link PartitionAudit#spotCheck}. Any thread. */
+    CompletableFuture<?> spotCheck() {
+        return leader.replica().ask(() -> Futures.gather(audits, PartitionAudit::spotCheck));
+    }
+
     /** Starts the next job that is due, unless one is running. */
     void poll() {
         if (!leader.isCurrent()) {
             return;
         }
         uploads.refresh();
+        repair.refresh();
+        inheritLag();
         measure();
         if (!busy) {
             long now = services.elapsedMs();
             turns.stream()
+                    .filter(turn -> turn.job instanceof RollbackCheck || !rollbackCheck.isDue())
                     .filter(turn -> now >= turn.notBeforeMs && turn.job.isDue())
                     .findFirst()
                     .ifPresent(this::run);
+        }
+    }
+
+    private void inheritLag() {
+        if (inheritedOffset < 0) {
+            return;
+        }
+        SavedGeneration saved = copy.saved();
+        if (copy.mode() == BackupMode.TIERED) {
+            rollbackCheck.lastSaved().ifPresent(last -> inheritLag(last.endOffset(), last.uploadedMs()));
+        } else if (saved.exists()) {
+            inheritLag(saved.generation().endOffset(), saved.savedMs());
+        }
+    }
+
+    /** Dates the first unsaved record by its timestamp. Producers choose those, so the time of the last save is the limit. */
+    private void inheritLag(long savedOffset, long savedMs) {
+        long end = inheritedOffset;
+        inheritedOffset = -1;
+        long first = Math.max(savedOffset, leader.log().localStartOffset());
+        if (first < end) {
+            // If the read fails, the lag counts from the start of the term.
+            var unused = leader.replica().readCommitted(first, 1).thenAccept(bytes -> {
+                BatchCursor cursor = new BatchCursor().wrap(bytes);
+                long writtenMs =
+                        cursor.next() == BatchCursor.Step.BATCH ? cursor.batch().maxTimestamp() : savedMs;
+                bytes.release();
+                long ageMs = services.environment().clock().millis() - Math.max(writtenMs, savedMs);
+                backupLag.inherit(end, services.elapsedMs() - Math.max(0, ageMs));
+            });
         }
     }
 
@@ -114,22 +187,50 @@ final class TieredPartition {
         long lagMs = backupLagMs();
         gauges = new Gauges(
                 uploads.lagBytes(), uploads.lagMs(), storedBytes + copy.savedBytes(), lagsByChoice() ? 0 : lagMs);
+        alert = loss().or(this::delay);
+        canSpotCheck = audits.stream().anyMatch(PartitionAudit::canSpotCheck);
+    }
+
+    private Optional<BackupAlert> loss() {
+        String name = leader.replica().name();
+        if (repair.hasLosses()) {
+            return Optional.of(new BackupAlert(
+                    repair.hasLostRecords() ? Kind.TIERED_RECORDS_LOST : Kind.BACKUP_LOST,
+                    name,
+                    repair.describeLoss()));
+        }
+        return copy.mode() == BackupMode.COPIED && (copy.missingKey != null || copy.isListLost)
+                ? Optional.of(new BackupAlert(Kind.BACKUP_LOST, name, BackupAlert.SAVING_AGAIN))
+                : Optional.empty();
+    }
+
+    /** A job counts as failing once its retries have reached the longest pause. */
+    private Optional<BackupAlert> delay() {
+        String name = leader.replica().name();
+        long lagMs = gauges.backupLagMs();
+        return failure(services.settings().maxBackoffMs())
+                .map(failure -> new BackupAlert(Kind.BACKUP_FAILING, name, failure))
+                .or(() -> lagMs > services.settings().maxLagMs()
+                        ? Optional.of(BackupAlert.behind(name, lagMs))
+                        : Optional.empty());
     }
 
     /** How far the partition is saved now. */
     BackupStatus status() {
         ReplicaView replica = leader.replica();
+        Optional<String> loss = loss().map(BackupAlert::message);
         return new BackupStatus(
                 replica.id(),
                 savedOffset(),
                 replica.highWatermark(),
-                backupLagMs(),
+                Math.max(backupLagMs(), audits.stream().anyMatch(PartitionAudit::isInDoubt) ? 1 : 0),
                 storedBytes + copy.savedBytes(),
-                problem());
+                loss.isPresent() ? loss.get() + failure(0).map("; "::concat).orElse("") : problem(),
+                loss.isPresent());
     }
 
     private long savedOffset() {
-        long copied = copy.saved().exists() && copy.missingKey == null
+        long copied = copy.saved().exists() && copy.missingKey == null && !copy.isListLost
                 ? copy.saved().generation().endOffset()
                 : -1;
         return copy.mode() == BackupMode.TIERED ? Math.max(copied, manifestBackup.savedEndOffset()) : copied;
@@ -155,11 +256,14 @@ final class TieredPartition {
         if (tiering.enabled() && !tiering.uploads()) {
             return "new records are not saved, because the topic is tiered and has remote.log.copy.disable=true or is compacted";
         }
+        return failure(0).orElse(null);
+    }
+
+    private Optional<String> failure(long minBackoffMs) {
         return turns.stream()
-                .filter(turn -> turn.problem != null && turn.job.isDue())
+                .filter(turn -> turn.problem != null && turn.backoffMs >= minBackoffMs && turn.job.isDue())
                 .map(turn -> "failed to " + turn.job.action() + ": " + turn.problem)
-                .findFirst()
-                .orElse(null);
+                .findFirst();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.

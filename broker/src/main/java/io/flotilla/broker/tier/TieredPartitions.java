@@ -8,6 +8,7 @@ import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.TieredPartition.Gauges;
 import io.flotilla.broker.tier.generation.Slots;
 import io.flotilla.log.remote.Origin;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,11 @@ public final class TieredPartitions {
     private final Map<PartitionId, TieredPartition> partitions = new LinkedHashMap<>();
 
     private volatile Gauges total = Gauges.NONE;
+    private volatile List<BackupAlert> alerts = List.of();
+    private int spotChecks;
+
+    /** When probes began to fail, in monotonic time; {@code Long.MAX_VALUE} while they succeed. */
+    private long outageSinceMs = Long.MAX_VALUE;
 
     public TieredPartitions(
             EventLoop loop,
@@ -72,6 +78,21 @@ public final class TieredPartitions {
         return total.backupLagMs();
     }
 
+    /** Those of the partitions led here, as of the last poll. Any thread. */
+    public List<BackupAlert> alerts() {
+        return alerts;
+    }
+
+    /** Looks for one object of the next partition in turn. Completes on any thread. */
+    public CompletableFuture<?> spotCheck() {
+        List<TieredPartition> candidates = partitions.values().stream()
+                .filter(partition -> partition.leader().isCurrent() && partition.canSpotCheck())
+                .toList();
+        return candidates.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : candidates.get(Math.floorMod(spotChecks++, candidates.size())).spotCheck();
+    }
+
     /** Asks each partition led here how far it is saved. Completes on any thread. */
     public CompletableFuture<List<BackupStatus>> statuses() {
         poll();
@@ -90,15 +111,18 @@ public final class TieredPartitions {
                 partitions.computeIfAbsent(replica.id(), id -> create(replica));
             }
         }
+        List<BackupAlert> raised = new ArrayList<>();
         Gauges sum = Gauges.NONE;
         for (TieredPartition partition : partitions.values()) {
             ReplicaView replica = partition.leader().replica();
             if (replica.isLeading()) {
                 replica.loop().execute(partition::poll);
                 sum = sum.plus(partition.gauges());
+                partition.alert().ifPresent(raised::add);
             }
         }
         total = sum;
+        alerts = raised;
     }
 
     private static boolean hasEnded(Leadership leader) {
@@ -108,13 +132,20 @@ public final class TieredPartitions {
     private TieredPartition create(ReplicaView replica) {
         Origin origin =
                 new Origin(clusterId, replica.id().topicId(), replica.id().partition());
-        return new TieredPartition(new Leadership(replica, replica.term(), origin), services, formatVersion, copySlots);
+        long now = services.elapsedMs();
+        return new TieredPartition(
+                new Leadership(replica, replica.term(), origin),
+                services,
+                formatVersion,
+                copySlots,
+                now - Math.min(now, outageSinceMs));
     }
 
     /** Lists a prefix that has no objects. {@link StoreCalls} notes the outcome. */
     private CompletableFuture<?> probe() {
         return services.store()
                 .list(loop, Origin.clusterPrefix(clusterId) + "probe/", "")
-                .handle((page, failure) -> failure == null);
+                .handle((page, failure) -> outageSinceMs =
+                        failure == null ? Long.MAX_VALUE : Math.min(outageSinceMs, services.elapsedMs()));
     }
 }

@@ -7,9 +7,11 @@ import io.flotilla.log.PlannedUpload;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.PreparedObject;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** Uploads the records that follow the manifest, one object at a time: first the object, then the entry that names it. */
@@ -103,7 +105,7 @@ final class Uploads implements Job {
                 services.settings().objectBytes(),
                 services.environment().clock().millis());
         return services.store()
-                .run(replica.loop(), store -> put(store, upload))
+                .run(replica.loop(), store -> put(store, upload, object -> true))
                 .thenCompose(this::commit)
                 .thenRun(() -> {
                     if (log.uploadOffset() >= stableOffset) {
@@ -113,15 +115,17 @@ final class Uploads implements Job {
                 });
     }
 
-    /** Blocks. */
-    private PreparedObject put(ObjectStore store, PlannedUpload upload) throws IOException {
+    /** Builds an object, and stores it if it is wanted. Blocks. */
+    PreparedObject put(ObjectStore store, PlannedUpload upload, Predicate<RemoteObject> wanted) throws IOException {
         // It may have waited for a thread for long.
         leader.requireCurrent();
         try {
             PreparedObject prepared = upload.prepare();
-            store.put(prepared.object().key(), prepared);
-            services.metrics().uploadedBytes.add(prepared.length());
-            services.metrics().uploadedObjects.increment();
+            if (wanted.test(prepared.object())) {
+                store.put(prepared.object().key(), prepared);
+                services.metrics().uploadedBytes.add(prepared.length());
+                services.metrics().uploadedObjects.increment();
+            }
             return prepared;
         } catch (DamagedLogException e) {
             replica.loop().execute(() -> reportCorruption(upload, e));

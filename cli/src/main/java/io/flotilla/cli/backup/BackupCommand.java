@@ -89,7 +89,7 @@ public final class BackupCommand implements Runnable {
         long start = System.nanoTime();
         try (KafkaClient client = cluster.connect();
                 ProgressLine line = new ProgressLine(spec.commandLine().getErr(), Terminal.isPresent())) {
-            ClusterBackup backup = ClusterBackup.read(client);
+            ClusterBackup backup = ClusterBackup.read(client, false);
             if (!backup.hasStore()) {
                 throw new CommandException(ClusterBackup.NO_STORE);
             }

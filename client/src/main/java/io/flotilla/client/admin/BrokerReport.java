@@ -10,6 +10,8 @@ import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.DescribeBackupRequest;
+import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
@@ -42,6 +44,7 @@ final class BrokerReport {
     final List<DescribeMemoryResponse.Problem> memoryProblems;
     final List<DescribeMirrorsResponse.Link> mirrors;
     final List<IcebergTable> tables;
+    final List<DescribeBackupResponse.Alert> backupAlerts;
     final @Nullable String storeProblem;
 
     /** The part that failed, if any. The later parts are then empty too, since each would wait as long. */
@@ -75,6 +78,9 @@ final class BrokerReport {
         storeProblem = ask(new DescribeRemoteRequest(List.of()), DescribeRemoteResponse.class)
                 .map(DescribeRemoteResponse::problem)
                 .orElse(null);
+        backupAlerts = ask(DescribeBackupRequest.builder().onlyAlerts(true).build(), DescribeBackupResponse.class)
+                .map(DescribeBackupResponse::alerts)
+                .orElse(List.of());
         tables = ask(new DescribeTablesRequest(""), DescribeTablesResponse.class)
                 .map(IcebergTable::in)
                 .orElse(List.of());

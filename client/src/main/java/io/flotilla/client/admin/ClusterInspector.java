@@ -186,6 +186,7 @@ public final class ClusterInspector {
                     report.status,
                     report.disks,
                     report.replicas.replicas(),
+                    report.backupAlerts,
                     report.storeProblem);
         }
         return new Broker(
@@ -193,6 +194,7 @@ public final class ClusterInspector {
                 address(broker),
                 foreign.containsKey(id) ? Presence.FOREIGN : presenceWithoutReport(broker, links),
                 DescribeBrokerStatusResponse.builder().build(),
+                List.of(),
                 List.of(),
                 List.of(),
                 null);

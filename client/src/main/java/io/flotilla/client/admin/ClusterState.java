@@ -4,6 +4,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeMemoryResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
@@ -66,6 +67,7 @@ public record ClusterState(
             DescribeBrokerStatusResponse status,
             List<Disk> disks,
             List<DescribeReplicasResponse.Replica> replicas,
+            List<DescribeBackupResponse.Alert> backupAlerts,
             @Nullable String storeProblem) {
         /** Whether it is known to run. */
         public boolean alive() {

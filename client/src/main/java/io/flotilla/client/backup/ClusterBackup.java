@@ -43,6 +43,11 @@ public record ClusterBackup(
 
     /** Asks every broker. Throws {@link ClientException} if none answers, or the user may not describe the cluster. */
     public static ClusterBackup read(KafkaClient client) {
+        return read(client, true);
+    }
+
+    /** @param spotCheck whether each broker first looks for a few of its objects, and starts repairs if one is missing */
+    public static ClusterBackup read(KafkaClient client, boolean spotCheck) {
         List<MetadataResponse.Broker> brokers =
                 client.retrying(() -> client.metadata(List.of(), false)).brokers();
         List<DescribeBackupResponse> answers = new ArrayList<>();
@@ -52,13 +57,16 @@ public record ClusterBackup(
                 DescribeBackupResponse answer = client.probe(
                         broker.nodeId(),
                         new HostPort(broker.host(), broker.port()),
-                        DescribeBackupRequest.builder().build(),
+                        DescribeBackupRequest.builder().spotCheck(spotCheck).build(),
                         DescribeBackupResponse.class);
                 client.check(answer.errorCode(), "describing the backup", null, Operation.DESCRIBE.onCluster());
                 answers.add(answer);
                 if (answer.problem() != null) {
                     problems.add("broker " + broker.nodeId() + " " + answer.problem());
                 }
+                answer.alerts().stream()
+                        .filter(alert -> alert.partition().isEmpty())
+                        .forEach(alert -> problems.add("broker " + broker.nodeId() + ": " + alert.message()));
             } catch (ClientException e) {
                 if (e.isDenial()) {
                     throw e;

@@ -1,6 +1,7 @@
 package io.flotilla.client.backup;
 
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,6 +16,8 @@ public record TopicBackup(
         String name, UUID id, int partitions, boolean enabled, SortedMap<Integer, Partition> reports) {
     /** The states, worst first. */
     public enum State {
+        /** The store has lost objects of a partition. */
+        LOST,
         FAILING,
         /** A partition has no leader that could tell. */
         UNKNOWN,
@@ -32,6 +35,8 @@ public record TopicBackup(
     public State state() {
         if (!enabled) {
             return State.NOT_SAVED;
+        } else if (reports.values().stream().anyMatch(Partition::lost)) {
+            return State.LOST;
         } else if (problem().isPresent()) {
             return State.FAILING;
         } else if (reports.size() < partitions) {
@@ -57,10 +62,11 @@ public record TopicBackup(
         return reports.values().stream().mapToLong(Partition::storedBytes).sum();
     }
 
-    /** That of the first partition that has one. */
+    /** That of the first partition that has one; losses come first. */
     public Optional<String> problem() {
         return reports.values().stream()
                 .filter(report -> report.problem() != null)
+                .sorted(Comparator.comparing(report -> !report.lost()))
                 .map(report -> name + "-" + report.partition() + ": " + report.problem())
                 .findFirst();
     }

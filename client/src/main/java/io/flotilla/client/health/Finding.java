@@ -30,6 +30,10 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         LEADERLESS(Severity.CRITICAL, Kind.EXPLAIN),
         BELOW_MIN_IN_SYNC(Severity.CRITICAL, Kind.EXPLAIN),
         RECORDS_CORRUPT(Severity.CRITICAL, Kind.EXPLAIN),
+        TIERED_RECORDS_LOST(
+                Severity.CRITICAL,
+                "Put the objects back from a copy of the bucket, or give up the records with `flotilla topic trim`. "
+                        + Kind.CHECK_BUCKET),
         DISK_FULL(Severity.CRITICAL, "Free space, shorten retention or add a broker."),
         COORDINATOR_FULL(Severity.CRITICAL, ""),
         BROKER_DOWN(Severity.WARNING, "Start it."),
@@ -61,6 +65,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         STORE_UNREACHABLE(
                 Severity.WARNING,
                 "Uploads and reads of old records wait, and the disks fill meanwhile; see docs/operate/tiered-storage.md."),
+        BACKUP_LOST(Severity.WARNING, "A restore would be incomplete. " + Kind.CHECK_BUCKET),
+        BACKUP_FAILING(Severity.WARNING, "The brokers keep retrying. `flotilla backup status` lists every topic."),
+        BACKUP_BEHIND(Severity.WARNING, "Look for a slow store or an open transaction; see `flotilla backup status`."),
         TRANSACTION_STUCK(
                 Severity.WARNING, "End it with `flotilla transaction abort`; see docs/develop/transactions.md."),
         QUEUE_BLOCKED(
@@ -88,6 +95,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         DISK_FORECAST(Severity.INFO, "Unless retention begins to delete by then, shorten it or add space."),
+        STORE_LOST_OBJECTS(Severity.INFO, "Brokers save again what they still have. " + Kind.CHECK_BUCKET),
         MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),
         DEPENDS_ON_ONE_BROKER(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),
         DEPENDS_ON_ONE_RACK(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),
@@ -98,6 +106,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "Replace its file; the broker loads it without a restart. See docs/operate/tls.md.";
         private static final String CHECK_NETWORK =
                 "Check firewalls, routes, DNS and certificates. The brokers' logs say why there is `No link to` a peer.";
+        private static final String CHECK_BUCKET = "Check the bucket's lifecycle rules; see docs/operate/backups.md.";
         private static final String EXPLAIN = "`flotilla partition explain TOPIC-N` says why.";
 
         private final Severity severity;

@@ -37,6 +37,7 @@ public record Health(List<Finding> findings) {
             PartitionChecks::queues,
             PartitionChecks::moves,
             PartitionChecks::leaderPreferences,
+            BackupChecks::alerts,
             MirrorChecks::links,
             TableChecks::tables);
 

@@ -13,6 +13,7 @@ import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.client.mirror.MirrorAnswers;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.message.DescribeBackupResponse.Alert;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
@@ -34,6 +35,7 @@ class HealthTest {
     private final List<Disk> disks = new ArrayList<>();
     private final List<Replica> reports = new ArrayList<>();
     private final List<IcebergTable> tables = new ArrayList<>();
+    private final List<Alert> backupAlerts = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
     private final List<Integer> down = new ArrayList<>();
     private final Map<Integer, String> storeProblems = new HashMap<>();
@@ -46,6 +48,13 @@ class HealthTest {
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
 
     private final List<Link> mirrors = new ArrayList<>();
+
+    @Test
+    void backupAlertsBecomeOneFindingPerKnownKind() {
+        Stream.of("BACKUP_BEHIND", "BACKUP_BEHIND", "OF_A_LATER_RELEASE", "TIERED_RECORDS_LOST")
+                .forEach(kind -> backupAlerts.add(new Alert(kind, "orders-0", "why")));
+        assertThat(kinds(partition(1, "123", "123", 1))).containsExactly(Kind.TIERED_RECORDS_LOST, Kind.BACKUP_BEHIND);
+    }
 
     @Test
     void aTableIsReportedWhileDelayedAndForADayAfterAGap() {
@@ -345,6 +354,7 @@ class HealthTest {
                                 .build(),
                         id == 1 ? disks : List.of(),
                         id == 1 ? reports : List.of(),
+                        id == 1 ? backupAlerts : List.of(),
                         storeProblems.get(id)))
                 .toList();
         return new ClusterState(

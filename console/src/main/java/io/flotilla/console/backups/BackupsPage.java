@@ -23,7 +23,7 @@ public final class BackupsPage {
 
     public static String tone(TopicBackup.State state) {
         return switch (state) {
-            case FAILING -> "bad";
+            case LOST, FAILING -> "bad";
             case UNKNOWN, NOT_SAVED -> "warn";
             case STARTING, BEHIND -> "info";
             case CAUGHT_UP -> "ok";

@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 
@@ -33,11 +34,13 @@ public final class SimObjectStore implements ObjectStore {
     private final RandomGenerator random;
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private final Set<String> everWritten = new HashSet<>();
+    private final Set<String> expired = new HashSet<>();
     private Consumer<String> beforeDelete = key -> {};
     private Consumer<String> afterPut = key -> {};
     private long delayNanos = USUAL_DELAY;
     private double failureRate;
     private boolean refusesDeletes;
+    private boolean refusesPuts;
     private int lateChanges;
 
     public SimObjectStore(SimWorld world) {
@@ -48,6 +51,22 @@ public final class SimObjectStore implements ObjectStore {
     /** The objects by key. */
     public NavigableMap<String, byte[]> objects() {
         return objects;
+    }
+
+    /** Removes objects behind the brokers' backs, as a lifecycle rule does. Brokers may then write them again. */
+    public void expire(Predicate<String> keys) {
+        objects.keySet().stream().filter(keys).forEach(expired::add);
+        objects.keySet().removeIf(keys);
+        everWritten.removeIf(keys);
+    }
+
+    public boolean hasExpired(String key) {
+        return expired.contains(key);
+    }
+
+    /** As if the bucket were full. */
+    public void refusePuts() {
+        refusesPuts = true;
     }
 
     /** Whether a change that timed out has yet to take effect. */
@@ -94,6 +113,7 @@ public final class SimObjectStore implements ObjectStore {
         delayNanos = USUAL_DELAY;
         failureRate = 0;
         refusesDeletes = false;
+        refusesPuts = false;
     }
 
     /** How long the next call takes, in nanoseconds. */
@@ -103,6 +123,9 @@ public final class SimObjectStore implements ObjectStore {
 
     @Override
     public void put(String key, Content content) throws ObjectStoreException {
+        if (refusesPuts) {
+            throw new ObjectStoreException(Kind.REFUSED, "quota exceeded");
+        }
         byte[] bytes;
         try (InputStream in = content.open()) {
             bytes = in.readAllBytes();

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.tier;
 
+import io.flotilla.broker.clusterbackup.BackupMonitor;
 import io.flotilla.broker.clusterbackup.StateBackups;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -10,6 +11,7 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.tier.BackupAlert;
 import io.flotilla.broker.tier.BackupStatus;
 import io.flotilla.broker.tier.TieredPartitions;
 import io.flotilla.broker.tier.backup.BackupMode;
@@ -32,10 +34,12 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
     private final MetadataCache metadata;
     private final Function<MetadataImage, ConfigLayers> layers;
     private final Supplier<@Nullable TieredPartitions> partitions;
+    private final Supplier<@Nullable BackupMonitor> monitor;
     private final @Nullable StateBackups state;
 
     /**
      * @param partitions null without a store, and until the metadata is loaded
+     * @param monitor likewise
      * @param state null without a store
      */
     public DescribeBackupHandler(
@@ -43,11 +47,13 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
             MetadataCache metadata,
             Function<MetadataImage, ConfigLayers> layers,
             Supplier<@Nullable TieredPartitions> partitions,
+            Supplier<@Nullable BackupMonitor> monitor,
             @Nullable StateBackups state) {
         this.store = store;
         this.metadata = metadata;
         this.layers = layers;
         this.partitions = partitions;
+        this.monitor = monitor;
         this.state = state;
     }
 
@@ -68,13 +74,28 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
 
     @Override
     public CompletableFuture<DescribeBackupResponse> handle(RequestContext context, DescribeBackupRequest request) {
+        BackupMonitor started = monitor.get();
+        if (started == null) {
+            return describe(request, List.of());
+        }
+        CompletableFuture<?> checked =
+                request.spotCheck() ? store.loop().call(started::spotCheck) : CompletableFuture.completedFuture(null);
+        return checked.thenComposeAsync(done -> describe(request, started.alerts()), store.loop());
+    }
+
+    private CompletableFuture<DescribeBackupResponse> describe(
+            DescribeBackupRequest request, List<BackupAlert> alerts) {
         MetadataImage image = metadata.image();
         var response = DescribeBackupResponse.builder()
                 .hasStore(state != null)
                 .problem(problem(image))
-                .topics(topics(image));
+                .alerts(alerts.stream()
+                        .map(alert -> new DescribeBackupResponse.Alert(
+                                alert.kind().name(), alert.partition(), alert.message()))
+                        .toList())
+                .topics(request.onlyAlerts() ? List.of() : topics(image));
         TieredPartitions led = partitions.get();
-        if (state == null || led == null) {
+        if (state == null || led == null || request.onlyAlerts()) {
             return CompletableFuture.completedFuture(response.build());
         }
         return CompletableFuture.completedFuture(led)
@@ -121,7 +142,8 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                 status.highWatermark(),
                 status.lagMs(),
                 status.storedBytes(),
-                status.problem());
+                status.problem(),
+                status.lost());
     }
 
     @Override

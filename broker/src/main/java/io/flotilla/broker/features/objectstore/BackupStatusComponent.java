@@ -2,6 +2,7 @@ package io.flotilla.broker.features.objectstore;
 
 import io.flotilla.broker.api.tier.DescribeBackupHandler;
 import io.flotilla.broker.api.tier.VerifyBackupHandler;
+import io.flotilla.broker.clusterbackup.BackupMonitor;
 import io.flotilla.broker.clusterbackup.StateBackups;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -10,10 +11,12 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.tier.BackupAlert;
 import io.flotilla.broker.tier.TierServices;
 import io.flotilla.broker.tier.TieredPartitions;
 import io.flotilla.broker.tier.backup.BackupMode;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,7 @@ public final class BackupStatusComponent implements Component {
     private final BrokerParts parts;
     private final TierComponent tier;
     private final @Nullable StateBackups state;
+    private volatile @Nullable BackupMonitor monitor;
 
     /** @param state null on a broker without a store */
     public BackupStatusComponent(BrokerParts parts, TierComponent tier, @Nullable StateBackups state) {
@@ -35,6 +39,27 @@ public final class BackupStatusComponent implements Component {
         parts.metrics()
                 .gauge("flotilla_backup_excluded_topics", "Topics whose records are not saved, on the metadata leader")
                 .follow(this::excludedTopics);
+        parts.metrics()
+                .gauge("flotilla_backup_lost_partitions", "Partitions led here whose saved objects are missing")
+                .follow(this::lostPartitions);
+    }
+
+    @Override
+    public void metadataLoaded() {
+        TierServices services = tier.services();
+        TieredPartitions partitions = tier.partitions();
+        if (services != null && partitions != null && state != null) {
+            monitor = new BackupMonitor(parts.metadataLoop(), services, partitions, state);
+            monitor.start();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> stop() {
+        if (monitor != null) {
+            monitor.stop();
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override
@@ -42,13 +67,21 @@ public final class BackupStatusComponent implements Component {
         TierServices services = tier.services();
         RemoteCalls store = new RemoteCalls(parts.metadataLoop(), services == null ? null : services.store());
         return List.of(
-                new DescribeBackupHandler(store, parts.metadata(), parts::layers, tier::partitions, state),
+                new DescribeBackupHandler(
+                        store, parts.metadata(), parts::layers, tier::partitions, () -> monitor, state),
                 new VerifyBackupHandler(store, parts.metadata(), parts::layers, parts.environment()));
     }
 
     private long lagSeconds() {
         TieredPartitions partitions = tier.partitions();
         return state == null || partitions == null ? 0 : Math.max(state.behindMs(), partitions.backupLagMs()) / 1_000;
+    }
+
+    private long lostPartitions() {
+        TieredPartitions partitions = tier.partitions();
+        return partitions == null
+                ? 0
+                : partitions.alerts().stream().filter(BackupAlert::isLoss).count();
     }
 
     private long excludedTopics() {

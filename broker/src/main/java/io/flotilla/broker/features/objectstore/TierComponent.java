@@ -12,6 +12,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.broker.tier.DeletedTopics;
 import io.flotilla.broker.tier.StoreCalls;
+import io.flotilla.broker.tier.StoreLosses;
 import io.flotilla.broker.tier.TierMetrics;
 import io.flotilla.broker.tier.TierServices;
 import io.flotilla.broker.tier.TierSettings;
@@ -100,6 +101,7 @@ public final class TierComponent implements Component {
                         store, threads, metrics, parts.shards().storeHealth().orElseThrow()),
                 TierSettings.of(parts.config()),
                 metrics,
+                new StoreLosses(),
                 new LogThrottle(environment.clock()));
     }
 

@@ -46,8 +46,10 @@ public final class Backups {
         return SavedTopic.read(in, Folders.VERSION);
     }
 
-    public void savePartition(Origin origin, Revision revision, SavedPartition partition) throws ObjectStoreException {
-        folders.save(folder(origin, "manifests"), revision, partition::write);
+    /** Returns false if the store has a later revision, which restores take instead. */
+    public boolean savePartition(Origin origin, Revision revision, SavedPartition partition)
+            throws ObjectStoreException {
+        return folders.save(manifestFolder(origin), revision, partition::write);
     }
 
     public boolean hasManifest(Origin origin) throws ObjectStoreException {
@@ -56,7 +58,7 @@ public final class Backups {
 
     /** The newest state of a partition. One that was restored and has not saved since is still at its base. */
     public SavedPartition partition(Origin origin) throws IOException {
-        Optional<SavedPartition> saved = folders.newest(folder(origin, "manifests"), SavedPartition::read);
+        Optional<SavedPartition> saved = folders.newest(manifestFolder(origin), SavedPartition::read);
         return saved.isPresent() ? saved.get() : base(origin).orElse(SavedPartition.EMPTY);
     }
 
@@ -90,11 +92,23 @@ public final class Backups {
         return Origin.topicPrefix(clusterId, topicId) + TOPIC + "/";
     }
 
+    /** The prefix of a partition's saved manifest. */
+    public static String manifestFolder(Origin origin) {
+        return folder(origin, "manifests");
+    }
+
+    /** Tells an operator what to do about a folder that is ahead of the cluster. */
+    public static String describeNewer(String folder) {
+        return "the backup is newer than the log, as after restoring a file copy, so it stays as it is. Restore what you need into"
+                + " another cluster. Then delete " + folder + " in the object store to start a new backup";
+    }
+
     private static String folder(Origin origin, String kind) {
         return Origin.topicPrefix(origin.clusterId(), origin.topicId()) + kind + "/" + origin.partition() + "/";
     }
 
-    private static String clusterFolder(String clusterId, UUID backupId) {
+    /** The prefix of a cluster's saved state. */
+    public static String clusterFolder(String clusterId, UUID backupId) {
         return Origin.clusterPrefix(clusterId) + CLUSTER + Ids.format(backupId) + "/";
     }
 }

@@ -33,24 +33,46 @@ public final class Folders {
         this.store = store;
     }
 
-    /** Stores a revision, and then deletes the earlier ones. */
-    public void save(String folder, Revision revision, Consumer<ByteBuf> writer) throws ObjectStoreException {
+    /** Stores a revision, and then deletes the earlier ones. Returns whether it is the newest. */
+    public boolean save(String folder, Revision revision, Consumer<ByteBuf> writer) throws ObjectStoreException {
         ByteBuf out = Unpooled.buffer().writeInt(MAGIC).writeInt(0).writeShort(VERSION);
         writer.accept(out);
         out.setInt(Integer.BYTES, crcOf(out));
         String key = folder + revision;
         store.put(key, ObjectStore.Content.of(ByteBufUtil.getBytes(out)));
-        deleteBefore(folder, revision);
+        return deleteBefore(folder, revision);
     }
 
-    void deleteBefore(String folder, Revision revision) throws ObjectStoreException {
+    /** Returns false if the folder has a later revision. */
+    boolean deleteBefore(String folder, Revision revision) throws ObjectStoreException {
         String limit = folder + revision;
-        List<String> earlier = store.list(folder, "").objects().stream()
+        List<Listed> revisions = store.list(folder, "").objects();
+        List<String> earlier = revisions.stream()
                 .map(Listed::key)
                 .filter(key -> key.compareTo(limit) < 0)
                 .toList();
         if (!earlier.isEmpty()) {
             store.delete(earlier);
+        }
+        return revisions.stream().allMatch(listed -> listed.key().compareTo(limit) <= 0);
+    }
+
+    /** The name of the newest revision; empty if that is missing or corrupt. */
+    public Optional<String> intactRevision(String folder) throws ObjectStoreException {
+        List<Listed> revisions = listAll(folder);
+        if (revisions.isEmpty()) {
+            return Optional.empty();
+        }
+        Listed newest = revisions.get(revisions.size() - 1);
+        try {
+            return Optional.of(read(newest, body -> newest.key().substring(folder.length())));
+        } catch (CorruptObjectException e) {
+            return Optional.empty();
+        } catch (ObjectStoreException e) {
+            if (e.kind() == ObjectStoreException.Kind.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 

@@ -35,6 +35,9 @@ public final class ObjectWriter {
     /** Small objects get small blocks. */
     private static final int MIN_BLOCKS = 8;
 
+    /** From this {@link Plan#maxBytes} on, the limit has no effect on the blocks. */
+    public static final int FULL_BLOCKS_BYTES = MIN_BLOCKS * MAX_BLOCK_BYTES;
+
     /** An object ends with this many abort markers, because readers hold its whole index in memory. */
     static final int MAX_ABORTS = 50_000;
 

@@ -1,0 +1,89 @@
+package io.flotilla.broker.tier;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when to check that the store still has what was saved: at the start, once per sweep interval, and after a loss anywhere on
+ * this broker. Not thread-safe.
+ */
+public final class AuditSchedule {
+    private static final Logger LOG = LoggerFactory.getLogger(AuditSchedule.class);
+
+    private final TierServices services;
+    private long nextPauseMs;
+    private long dueMs = Long.MIN_VALUE;
+
+    /** The broker's last full audit that this schedule has joined. */
+    private long joinedMs = Long.MIN_VALUE;
+
+    private boolean isPartOfFullAudit;
+    private boolean requested = true;
+    private boolean runsOnRequest;
+
+    public AuditSchedule(TierServices services) {
+        this.services = services;
+        // Spread out, because a broker often gains many leaderships at once.
+        this.nextPauseMs = services.environment()
+                .random()
+                .newGenerator()
+                .nextLong(services.settings().sweepIntervalMs());
+    }
+
+    public boolean isDue() {
+        return isInDoubt() || services.elapsedMs() >= dueMs;
+    }
+
+    /** Whether the backup must not count as caught up before an audit ends. A routine audit raises no doubt. */
+    public boolean isInDoubt() {
+        return requested || runsOnRequest || isFullAuditDue();
+    }
+
+    private boolean isFullAuditDue() {
+        long fullMs = services.losses().fullAuditMs();
+        return fullMs > joinedMs && services.elapsedMs() >= fullMs;
+    }
+
+    /** A spot check has failed. */
+    public void request() {
+        requested = true;
+        requestFullAudit();
+    }
+
+    public void begin() {
+        runsOnRequest = isInDoubt();
+        requested = false;
+        isPartOfFullAudit = isFullAuditDue();
+        if (isPartOfFullAudit) {
+            joinedMs = services.losses().fullAuditMs();
+        }
+    }
+
+    /** Reports newly found losses, with the key of one. */
+    public void lost(String owner, int objects, String key) {
+        services.metrics().lostObjects.add(objects);
+        services.losses().add(objects, key, services.elapsedMs());
+        services.logThrottle()
+                .log(
+                        LOG.atWarn(),
+                        "{}: the object store has lost {} of its objects, such as {}. The broker saves again what it still has. Check the bucket's lifecycle rules",
+                        owner,
+                        objects,
+                        key);
+        if (!isPartOfFullAudit) {
+            requestFullAudit();
+        }
+    }
+
+    private void requestFullAudit() {
+        services.losses()
+                .requestFullAudit(services.elapsedMs(), services.settings().minAuditPauseMs());
+    }
+
+    /** @param needsOperator a problem remains, so the next audit comes early to notice its repair */
+    public void end(boolean needsOperator) {
+        runsOnRequest = false;
+        dueMs = services.elapsedMs() + (needsOperator ? services.settings().minAuditPauseMs() : nextPauseMs);
+        nextPauseMs = services.settings().sweepIntervalMs();
+    }
+}

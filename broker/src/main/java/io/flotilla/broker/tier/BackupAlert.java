@@ -1,0 +1,29 @@
+package io.flotilla.broker.tier;
+
+/**
+ * A problem of the backup that needs an operator's attention.
+ *
+ * @param partition such as {@code orders-0}; empty for the cluster's state and the groups' offsets
+ */
+public record BackupAlert(Kind kind, String partition, String message) {
+    static final String SAVING_AGAIN = "the store has lost objects, and the leader is saving them again";
+
+    /** DescribeBackup sends these names, which are those of the health check's findings. */
+    public enum Kind {
+        TIERED_RECORDS_LOST,
+        BACKUP_LOST,
+        BACKUP_FAILING,
+        BACKUP_BEHIND,
+        STORE_LOST_OBJECTS
+    }
+
+    public static BackupAlert behind(String partition, long lagMs) {
+        return new BackupAlert(
+                Kind.BACKUP_BEHIND, partition, "a change has waited " + lagMs / 60_000 + " minutes for its backup");
+    }
+
+    /** Whether objects are missing now. */
+    public boolean isLoss() {
+        return kind == Kind.TIERED_RECORDS_LOST || kind == Kind.BACKUP_LOST;
+    }
+}

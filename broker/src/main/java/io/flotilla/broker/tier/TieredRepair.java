@@ -1,0 +1,166 @@
+package io.flotilla.broker.tier;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.log.LogTiering;
+import io.flotilla.log.PlannedUpload;
+import io.flotilla.log.remote.RemoteObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rebuilds lost tiered objects from the local log, and remembers those that it cannot rebuild. A rebuilt object has its old key and
+ * bytes, so no manifest changes.
+ */
+final class TieredRepair implements Job, PartitionAudit.Subject {
+    private static final Logger LOG = LoggerFactory.getLogger(TieredRepair.class);
+
+    private final Leadership leader;
+    private final Uploads uploads;
+    private final ManifestBackup manifest;
+    private final TierServices services;
+
+    // Missing objects by end offset. Each is in one of the two.
+    private final NavigableMap<Long, RemoteObject> pending = new TreeMap<>();
+    private final NavigableMap<Long, RemoteObject> gone = new TreeMap<>();
+
+    TieredRepair(Leadership leader, Uploads uploads, ManifestBackup manifest, TierServices services) {
+        this.leader = leader;
+        this.uploads = uploads;
+        this.manifest = manifest;
+        this.services = services;
+    }
+
+    @Override
+    public boolean isSaved() {
+        return manifest.savedEndOffset() >= 0 || !leader.log().manifest().isEmpty();
+    }
+
+    @Override
+    public List<RemoteObject> objectsFrom(long offset) {
+        return leader.log().manifest().from(Math.max(offset, leader.log().logStartOffset()));
+    }
+
+    @Override
+    public String key(RemoteObject object) {
+        return object.key();
+    }
+
+    @Override
+    public Optional<String> listFolder() {
+        return manifest.savedEndOffset() < 0 ? Optional.empty() : Optional.of(Backups.manifestFolder(leader.origin()));
+    }
+
+    @Override
+    public void listLost() {
+        manifest.forget();
+    }
+
+    @Override
+    public List<RemoteObject> checked(List<RemoteObject> objects, List<RemoteObject> missing) {
+        Set<RemoteObject> absent = new HashSet<>(missing);
+        List<RemoteObject> fresh = new ArrayList<>();
+        for (RemoteObject object : objects) {
+            long end = object.endOffset();
+            if (!absent.contains(object)) {
+                pending.remove(end);
+                gone.remove(end);
+            } else if (!pending.containsKey(end) && !gone.containsKey(end)) {
+                fresh.add(object);
+                (leader.log().tiering().holds(object) ? pending : gone).put(end, object);
+            }
+        }
+        refresh();
+        if (!fresh.isEmpty() && hasLostRecords()) {
+            services.logThrottle().log(LOG.atError(), "{}: {}", leader.replica().name(), describeLoss());
+        }
+        return fresh;
+    }
+
+    /** Forgets the objects that the log no longer needs, and keeps the records of the others on disk. Call it before each poll. */
+    void refresh() {
+        long start = leader.log().manifest().isEmpty()
+                ? Long.MAX_VALUE
+                : leader.log().logStartOffset();
+        pending.headMap(start, true).clear();
+        gone.headMap(start, true).clear();
+        leader.replica()
+                .retention()
+                .keepLocal(
+                        leader.term(),
+                        pending.isEmpty() ? Long.MAX_VALUE : first(pending).baseOffset());
+    }
+
+    @Override
+    public boolean hasLosses() {
+        return !pending.isEmpty() || !gone.isEmpty();
+    }
+
+    /** Whether some records are neither in the store nor on disk. */
+    boolean hasLostRecords() {
+        return !gone.isEmpty() && firstGoneOffset() < leader.log().localStartOffset();
+    }
+
+    private long firstGoneOffset() {
+        return Math.max(first(gone).baseOffset(), leader.log().logStartOffset());
+    }
+
+    /** Requires {@link #hasLosses}. */
+    String describeLoss() {
+        if (gone.isEmpty()) {
+            return BackupAlert.SAVING_AGAIN;
+        }
+        return "records between offsets %d and %d %s: the store has lost %d of their objects, such as %s"
+                .formatted(
+                        firstGoneOffset(),
+                        gone.lastKey() - 1,
+                        hasLostRecords() ? "are gone for good" : "are only on disk, and cannot be saved again",
+                        gone.size(),
+                        first(gone).key());
+    }
+
+    private static RemoteObject first(NavigableMap<Long, RemoteObject> objects) {
+        return objects.values().iterator().next();
+    }
+
+    @Override
+    public String action() {
+        return "upload a lost object again";
+    }
+
+    @Override
+    public boolean isDue() {
+        return !pending.isEmpty();
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        RemoteObject object = first(pending);
+        return rebuild(object).thenAccept(rebuilt -> {
+            pending.remove(object.endOffset());
+            if (!rebuilt) {
+                gone.put(object.endOffset(), object);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> rebuild(RemoteObject object) {
+        LogTiering log = leader.log().tiering();
+        if (!object.origin().equals(leader.origin()) || !log.holds(object)) {
+            return completedFuture(false);
+        }
+        PlannedUpload upload = log.repeatUpload(object, services.settings().objectBytes());
+        return services.store().run(leader.replica().loop(), store -> uploads.put(store, upload, object::equals)
+                .object()
+                .equals(object));
+    }
+}

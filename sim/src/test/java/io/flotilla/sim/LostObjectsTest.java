@@ -1,0 +1,181 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ManifestChange;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.sim.workloads.TierWorkload;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.Variant;
+import io.flotilla.wire.message.DescribeBackupRequest;
+import io.flotilla.wire.message.DescribeBackupResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What leaders repair and report when the store and the log disagree. */
+class LostObjectsTest {
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    private static TierCluster saved(String setting) {
+        TierCluster tier = new TierCluster(
+                3, Variant.RIGHT, List.of(1, 2, 3), "saved", Map.of(setting, "true", "segment.ms", "300"));
+        tier.write(4);
+        tier.cluster.settle();
+        return tier;
+    }
+
+    private static DescribeBackupResponse status(TierCluster tier) {
+        return tier.cluster.call(tier.leader(), DescribeBackupRequest.builder().build(), DescribeBackupResponse.class);
+    }
+
+    private static List<String> alerts(TierCluster tier) {
+        return status(tier).alerts().stream()
+                .map(alert -> alert.kind() + " " + alert.partition())
+                .toList();
+    }
+
+    private static Map<String, ByteBuffer> records(TierCluster tier) {
+        return tier.store.objects().entrySet().stream()
+                .filter(object -> object.getKey().endsWith(".records"))
+                .collect(Collectors.toMap(Map.Entry::getKey, object -> ByteBuffer.wrap(object.getValue())));
+    }
+
+    private static List<String> folders(TierCluster tier) {
+        return tier.store.objects().keySet().stream()
+                .map(key -> key.substring(0, key.lastIndexOf('/') + 1))
+                .distinct()
+                .toList();
+    }
+
+    private static void elect(TierCluster tier) {
+        int leader = tier.leader();
+        tier.isolate(leader);
+        tier.failOver(leader);
+        tier.cluster.run(1_000);
+    }
+
+    private static void trim(TierCluster tier, long offset) {
+        Replica leader = tier.replica(tier.leader());
+        leader.loop().execute(() -> leader.retention().deleteBelow(offset, Long.MAX_VALUE / 2, result -> {}));
+        tier.cluster.run(1_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"backup.enable", "remote.storage.enable"})
+    void eachLostFolderIsSavedAgain(String setting) {
+        TierCluster tier = saved(setting);
+        assertThat(alerts(tier)).isEmpty();
+        List<String> folders = folders(tier);
+        assertThat(folders).hasSizeGreaterThanOrEqualTo(4);
+        for (String folder : folders) {
+            tier.store.expire(key -> key.startsWith(folder));
+            tier.await(() -> folders(tier).contains(folder));
+            tier.cluster.run(500);
+        }
+        assertThat(alerts(tier)).containsExactly("STORE_LOST_OBJECTS ");
+        tier.check();
+    }
+
+    @Test
+    void anotherLeaderRebuildsTheSameBytesAlsoAfterATrim() {
+        TierCluster tier = saved("remote.storage.enable");
+        trim(tier, 1);
+        elect(tier);
+        Map<String, ByteBuffer> before = records(tier);
+        tier.store.expire(key -> true);
+        tier.cluster.run(2_000);
+        assertThat(records(tier)).isEqualTo(before);
+    }
+
+    @Test
+    void localRetentionWaitsForTheRepair() {
+        TierCluster tier = saved("remote.storage.enable");
+        tier.store.refusePuts();
+        tier.store.expire(key -> true);
+        tier.cluster.run(2_000);
+        tier.set(TierWorkload.TIERED);
+        tier.cluster.run(3_000);
+        assertThat(alerts(tier)).contains("BACKUP_LOST saved-0");
+        assertThat(tier.log().localStartOffset()).isZero();
+        tier.store.heal();
+        tier.await(() -> tier.log().localStartOffset() > 0
+                && records(tier).size() == tier.log().manifest().objects().size());
+        tier.check();
+    }
+
+    @Test
+    void recordsThatAreGoneAreReportedByEveryLeaderUntilTheyReturnOrAreTrimmed() {
+        TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        tier.writeHistory();
+        tier.cluster.run(3_000);
+        RemoteObject first = tier.log().manifest().objects().get(0);
+        byte[] bytes = tier.store.objects().get(first.key());
+        tier.store.expire(first.key()::equals);
+        elect(tier);
+        assertThat(status(tier).partitions().get(0).problem()).contains("gone for good", first.key());
+
+        tier.store.objects().put(first.key(), bytes);
+        tier.cluster.run(1_000);
+        assertThat(status(tier).partitions().get(0).lost()).isFalse();
+
+        tier.store.expire(first.key()::equals);
+        tier.cluster.run(2_000);
+        assertThat(alerts(tier)).contains("TIERED_RECORDS_LOST tiered-0");
+        trim(tier, first.endOffset());
+        assertThat(alerts(tier)).containsExactly("STORE_LOST_OBJECTS ");
+    }
+
+    /** The store is as a restored file copy finds it. */
+    @Test
+    void aLogThatIsOlderThanItsBackupChangesNoObjects() throws IOException {
+        TierCluster tier = saved("remote.storage.enable");
+        Manifest known = tier.log().manifest();
+        Origin origin = known.objects().get(0).origin();
+        tier.cluster.brokers.all().forEach(SimBroker::kill);
+        int term = known.term() + 1;
+        RemoteObject newer = new RemoteObject(origin, known.endOffset(), known.endOffset() + 9, term, 7, 1, 0, 0, 0);
+        Manifest saved = known.apply(known.index() + 9, term, new ManifestChange.Uploaded(newer, List.of(), 0));
+        tier.store.objects().put(newer.key(), new byte[1]);
+        new Backups(tier.store).savePartition(origin, new Revision(term, saved.index()), new SavedPartition(0, saved));
+        tier.cluster.brokers.all().forEach(SimBroker::start);
+        elect(tier);
+        tier.cluster.run(3_000);
+        assertThat(tier.store.objects()).containsKey(newer.key());
+        assertThat(new Backups(tier.store).partition(origin).manifest()).isEqualTo(saved);
+        assertThat(status(tier).partitions().get(0).problem()).contains(Backups.manifestFolder(origin));
+
+        tier.store.expire(key -> key.startsWith(Backups.manifestFolder(origin)));
+        tier.check();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup.enable,true", "backup.enable,false", "remote.storage.enable,true"})
+    void theLagSurvivesAnElection(String setting, boolean isReadable) {
+        TierCluster tier = saved(setting);
+        // A new leader saves the manifest at once.
+        elect(tier);
+        tier.cluster.run(5_000);
+        tier.store.refusePuts();
+        tier.store.fail(isReadable ? 0 : 1);
+        tier.write(1);
+        tier.cluster.run(10_000);
+        assertThat(alerts(tier)).contains("BACKUP_FAILING saved-0");
+        elect(tier);
+        assertThat(status(tier).partitions().get(0).lagMs()).isBetween(8_000L, 16_000L);
+    }
+}
