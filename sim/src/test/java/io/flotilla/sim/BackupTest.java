@@ -17,6 +17,7 @@ import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -106,6 +107,11 @@ class BackupTest {
         List<String> before = backup.objectKeys();
         int leader = backup.tier.leader();
         Replica replica = backup.tier.replica(leader);
+        // Act between two sweeps. Just after one, the leader holds a lease and may rightly delete.
+        List<String> puts = new ArrayList<>();
+        backup.store.afterPut(puts::add);
+        backup.tier.await(() -> puts.stream().anyMatch(key -> key.startsWith(Generations.folder(backup.origin))));
+        backup.cluster.run(600);
         backup.store.afterPut(key -> {
             if (backup.saved().objects().isEmpty()) {
                 backup.tier.isolate(leader);
@@ -113,9 +119,7 @@ class BackupTest {
         });
         backup.store.slowDown(60 * SimWorld.MILLIS);
         backup.tier.set(Map.of("backup.enable", "false"));
-        backup.tier.await(() -> !replica.isLeading()
-                || Stream.of(1, 2, 3)
-                        .anyMatch(id -> id != leader && backup.tier.replica(id).isLeading()));
+        backup.tier.await(() -> !replica.isLeading());
         assertThat(backup.objectKeys()).isEqualTo(before);
 
         backup.tier.await(() -> backup.objectKeys().isEmpty());
