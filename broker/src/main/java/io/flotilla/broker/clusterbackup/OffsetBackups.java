@@ -2,6 +2,7 @@ package io.flotilla.broker.clusterbackup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.flotilla.broker.clusterbackup.StateAudit.SavedFolder;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
@@ -19,10 +20,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Has each coordinator of this broker save its groups' offsets in saved topics, if they changed. Runs on the metadata loop. */
@@ -96,9 +99,23 @@ final class OffsetBackups {
                 .thenRun(() -> {});
     }
 
-    /** Makes every coordinator save again, because the store has lost objects. */
-    void forget() {
-        saved.replaceAll((id, last) -> new Saved(last.coordinator(), null, last.safe(), last.nextMs()));
+    /** What this broker's coordinators have saved. */
+    Stream<SavedFolder> folders() {
+        return saved.values().stream()
+                .filter(last -> last.offsets() != null)
+                .map(Saved::coordinator)
+                .map(coordinator -> new SavedFolder(
+                        prefix(coordinator), () -> revisionIfSaved(coordinator.id()), () -> forget(coordinator.id())));
+    }
+
+    private Optional<Revision> revisionIfSaved(PartitionId id) {
+        return Optional.ofNullable(saved.get(id))
+                .filter(last -> last.offsets() != null)
+                .map(last -> last.coordinator().revision());
+    }
+
+    private void forget(PartitionId id) {
+        saved.computeIfPresent(id, (same, last) -> new Saved(last.coordinator(), null, last.safe(), Long.MIN_VALUE));
     }
 
     private CompletableFuture<SafeOffsets> safeOffsets(Coordinator coordinator) {

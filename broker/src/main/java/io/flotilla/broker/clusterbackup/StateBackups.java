@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,8 @@ public final class StateBackups {
         this.metadata = new MetadataBackups(context);
         this.offsets = new OffsetBackups(context, replicas, groups, brokers);
         TierSettings settings = context.tier().settings();
-        this.audit = new StateAudit(context, () -> metadata.folders().toList());
+        this.audit = new StateAudit(context, () -> Stream.concat(metadata.folders(), offsets.folders())
+                .toList());
         this.tasks = List.of(
                 task(settings.pollMs(), "check the cluster's state in", audit::poll),
                 task(settings.pollMs(), "save the cluster's state to", metadata::poll),

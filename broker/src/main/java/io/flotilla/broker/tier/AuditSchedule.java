@@ -80,10 +80,10 @@ public final class AuditSchedule {
                 .requestFullAudit(services.elapsedMs(), services.settings().minAuditPauseMs());
     }
 
-    /** @param needsOperator a problem remains, so the next audit comes early to notice its repair */
-    public void end(boolean needsOperator) {
+    /** Ends an audit. If a problem remains, the next one comes early, to notice its repair. */
+    public void end(boolean hasProblem) {
         runsOnRequest = false;
-        dueMs = services.elapsedMs() + (needsOperator ? services.settings().minAuditPauseMs() : nextPauseMs);
+        dueMs = services.elapsedMs() + (hasProblem ? services.settings().minAuditPauseMs() : nextPauseMs);
         nextPauseMs = services.settings().sweepIntervalMs();
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +25,7 @@ public final class StoreLosses {
 
     /** Describes the losses, until a day has passed without one. */
     public Optional<String> describe(long nowMs) {
-        Recent now = recent.get();
+        Recent now = Objects.requireNonNull(recent.get());
         return now.objects() == 0 || nowMs - now.lastMs() >= REPORT_MS
                 ? Optional.empty()
                 : Optional.of("found %d of its objects missing or corrupt, most recently %s"

@@ -186,7 +186,10 @@ final class TieredPartition {
         }
         long lagMs = backupLagMs();
         gauges = new Gauges(
-                uploads.lagBytes(), uploads.lagMs(), storedBytes + copy.savedBytes(), lagsByChoice() ? 0 : lagMs);
+                uploads.lagBytes(),
+                uploads.lagMs(),
+                storedBytes + copy.savedBytes(),
+                leader.replica().config().tiering().lagsByChoice() ? 0 : lagMs);
         alert = loss().or(this::delay);
         canSpotCheck = audits.stream().anyMatch(PartitionAudit::canSpotCheck);
     }
@@ -241,14 +244,6 @@ final class TieredPartition {
                 leader.replica().highWatermark(),
                 copy.mode().isSaved() ? savedOffset() : Long.MAX_VALUE,
                 services.elapsedMs());
-    }
-
-    /** A tiered topic that delays or stops its uploads raises no alert, unless it also asks for a backup. */
-    private boolean lagsByChoice() {
-        Tiering tiering = leader.replica().config().tiering();
-        return tiering.enabled()
-                && !tiering.backup()
-                && (!tiering.uploads() || (tiering.copyLagMs() != 0 && tiering.copyLagBytes() != 0));
     }
 
     private @Nullable String problem() {

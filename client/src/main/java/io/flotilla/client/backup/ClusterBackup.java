@@ -46,7 +46,7 @@ public record ClusterBackup(
         return read(client, true);
     }
 
-    /** @param spotCheck whether each broker first looks for a few of its objects, and starts repairs if one is missing */
+    /** With a spot check, each broker first looks for a few of its objects, and starts repairs if one is missing. */
     public static ClusterBackup read(KafkaClient client, boolean spotCheck) {
         List<MetadataResponse.Broker> brokers =
                 client.retrying(() -> client.metadata(List.of(), false)).brokers();

@@ -53,7 +53,7 @@ public final class Backups {
     }
 
     public boolean hasManifest(Origin origin) throws ObjectStoreException {
-        return !folders.listAll(folder(origin, "manifests")).isEmpty();
+        return !folders.listAll(manifestFolder(origin)).isEmpty();
     }
 
     /** The newest state of a partition. One that was restored and has not saved since is still at its base. */
