@@ -169,6 +169,7 @@ class ApplyTest extends CommandFixture {
                         "- topic c-old",
                         "- acl allow",
                         "- acl deny",
+                        "= topic c-kept keeps deletion.protection=true",
                         "= topic c-safe",
                         "Applied 5 changes");
         assertThat(export("admin", "c"))
@@ -231,6 +232,25 @@ class ApplyTest extends CommandFixture {
 
         assertThat(err()).contains("Group:ops loses the right to manage ACLs", "--allow-lockout");
         assertThat(out()).contains("ACLs for Group:ops match nobody", "sasl.oauthbearer.groups.claim.name");
+    }
+
+    @Test
+    void topicRulesAreAppliedExportedAndRemoved() {
+        String rules = "topic-rules: [{match: 'r\\..*', settings: {retention.ms: 1h .. 30d, write.caching: false}}]";
+        expect(0, "admin", rules, "--yes");
+        expect(0, "admin", rules, "--check");
+        assertThat(run("admin", "export")).isZero();
+        assertThat(out()).contains("topic-rules:", "1h..30d");
+        expect(0, "admin", out(), "--check");
+        assertThat(export("admin", "r.")).doesNotContain("topic-rules");
+
+        String brief = "topics: {r.a: {settings: {retention.ms: 1s}}}";
+        expect(1, "admin", brief + "\ntopic-rules: []", "--yes");
+        assertThat(err()).contains("must be 3600000..2592000000, not 1000", "first apply the topic-rules alone");
+        expect(1, "admin", "topic-rules:", "--yes");
+        expect(1, "admin", "scope: r.\ntopic-rules: []", "--yes");
+        expect(0, "admin", "topic-rules: []", "--yes");
+        expect(0, "admin", brief, "");
     }
 
     private void expect(int exitCode, String user, String file, String options) {
