@@ -14,3 +14,4 @@ response
     problem        string   # why it is delayed; empty if it is not
     errorRows      int64 = -1 tag 0  # exported with _error set
     errorAgeMs     int64 = -1 tag 1  # since it last got any
+    upkeepProblem  string tag 2      # why its upkeep is delayed; empty if it is not

@@ -16,6 +16,7 @@ import io.flotilla.iceberg.export.Exporter;
 import io.flotilla.iceberg.export.Job;
 import io.flotilla.iceberg.export.Jobs;
 import io.flotilla.iceberg.progress.Target;
+import io.flotilla.iceberg.upkeep.TableUpkeep;
 import io.flotilla.iceberg.verify.VerifyTableHandler;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ExportTableRequest;
@@ -29,7 +30,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows which topics have a table. Its state is confined to one event loop. Only its two pools call the catalog and the store, and
+ * Follows which topics have a table. Its state is confined to one event loop. Only its pools call the catalog and the store, and
  * neither the broker's start nor its stop waits for them.
  */
 final class IcebergComponent implements Component {
@@ -65,9 +66,17 @@ final class IcebergComponent implements Component {
                 core.config().get(IcebergProperties.COMMIT_INTERVAL_MS),
                 maxMetadataBytes,
                 failure -> core.tables().explain(failure));
+        TableUpkeep.Context upkeep = new TableUpkeep.Context(
+                catalog,
+                core.scheduler().pool("iceberg-upkeep", 1),
+                core.clock(),
+                commits.intervalMs(),
+                core.memory().pool(Pool.ICEBERG),
+                threads + 1,
+                commits.explain());
         this.leadership =
                 PeriodicTask.every(loop, Math.min(LEADERSHIP_POLL_MS, commits.intervalMs()), () -> topics.values()
-                        .forEach(topic -> topic.followLeadership(commits)));
+                        .forEach(topic -> topic.followLeadership(commits, upkeep)));
     }
 
     @Override

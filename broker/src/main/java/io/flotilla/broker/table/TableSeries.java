@@ -24,16 +24,19 @@ public record TableSeries(Tables tables) implements SeriesSource {
             Family.gauge("flotilla_iceberg_error_rows", "Rows whose value could not be fully decoded", "topic");
     private static final Family ERROR_AGE =
             Family.gauge("flotilla_iceberg_error_age_seconds", "Time since the table last got an error row", "topic");
+    private static final Family UPKEEP_DELAYED =
+            Family.gauge("flotilla_iceberg_upkeep_delayed", "1 while the table's upkeep fails or lags", "topic");
 
     @Override
     public List<Family> families() {
-        return List.of(DELAYED, LAG_RECORDS, LAG_SECONDS, SKIPPED, GAP_AGE, ERROR_ROWS, ERROR_AGE);
+        return List.of(DELAYED, LAG_RECORDS, LAG_SECONDS, SKIPPED, GAP_AGE, ERROR_ROWS, ERROR_AGE, UPKEEP_DELAYED);
     }
 
     @Override
     public void collect(Samples samples) {
         for (DescribeTablesResponse.Table table : tables.describe("")) {
             samples.add(DELAYED, table.problem().isEmpty() ? 0 : 1, table.topic());
+            addIfKnown(samples, UPKEEP_DELAYED, table.upkeepProblem().isEmpty() ? 0 : 1, table.topic());
             addIfKnown(samples, LAG_RECORDS, table.lagRecords(), table.topic());
             addIfKnown(samples, LAG_SECONDS, Math.floorDiv(table.lagMs(), 1_000), table.topic());
             addIfKnown(samples, SKIPPED, table.skippedOffsets(), table.topic());

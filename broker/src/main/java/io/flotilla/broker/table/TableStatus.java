@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param skippedOffsets offsets that were deleted before the table got them, since the table began
  * @param errorRows rows whose value could not be fully decoded
  * @param problem why the table does not advance, or null
+ * @param upkeepProblem why its snapshots and files pile up, or null
  */
 public record TableStatus(
         String table,
@@ -20,4 +21,10 @@ public record TableStatus(
         long lastGapMs,
         long errorRows,
         long lastErrorMs,
-        @Nullable String problem) {}
+        @Nullable String problem,
+        @Nullable String upkeepProblem) {
+    public TableStatus withUpkeepProblem(@Nullable String cause) {
+        return new TableStatus(
+                table, lagRecords, caughtUpMs, skippedOffsets, lastGapMs, errorRows, lastErrorMs, problem, cause);
+    }
+}

@@ -102,7 +102,7 @@ public final class Tables implements TableHost {
             String problem = metadata.get().featureSupport(config.nodeId()).writesTables()
                     ? ""
                     : "Broker " + config.nodeId() + " has no catalog. Set iceberg.catalog.uri, or iceberg.mode=off";
-            return new Table(topic.name(), table, -1, -1, -1, -1, problem, -1, -1);
+            return new Table(topic.name(), table, -1, -1, -1, -1, problem, -1, -1, "");
         }
         TableStatus status = report.status();
         return new Table(
@@ -114,7 +114,8 @@ public final class Tables implements TableHost {
                 ageMs(status.lastGapMs()),
                 problem(report),
                 status.errorRows(),
-                ageMs(status.lastErrorMs()));
+                ageMs(status.lastErrorMs()),
+                printable(Objects.requireNonNullElse(status.upkeepProblem(), "")));
     }
 
     private boolean commitsHere(TopicInfo topic) {

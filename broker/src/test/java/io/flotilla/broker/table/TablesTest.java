@@ -116,7 +116,7 @@ class TablesTest {
         assertThat(tables.describe("").get(0).problem()).contains("has no catalog");
 
         long now = cluster.loop.millis();
-        tables.report(ID, new TableStatus("flotilla.topic", 5, now, 3, now, 7, now, null));
+        tables.report(ID, new TableStatus("flotilla.topic", 5, now, 3, now, 7, now, null, "Access denied"));
         assertThat(tables.describe("topic").get(0).problem()).isEmpty();
         cluster.loop.shiftClock(900_000);
         assertThat(tables.describe("topic").get(0).problem()).contains("for 15 minutes");
@@ -128,6 +128,7 @@ class TablesTest {
         assertThat(scrape.toString(StandardCharsets.UTF_8))
                 .contains(
                         "flotilla_iceberg_delayed{topic=\"topic\"} 1",
+                        "flotilla_iceberg_upkeep_delayed{topic=\"topic\"} 1",
                         "flotilla_iceberg_error_rows{topic=\"topic\"} 7",
                         "flotilla_iceberg_gap_age_seconds{topic=\"topic\"} 900");
     }

@@ -54,7 +54,7 @@ class VerifyTableCommandTest extends CommandFixture {
                             .build());
             kafka.on(ApiKey.DESCRIBE_TABLES, DescribeTablesRequest.class, request -> DescribeTablesResponse.builder()
                     .tables(List.of(
-                            new DescribeTablesResponse.Table("orders", "flotilla.orders", 0, 0, 0, -1, "", 0, -1)))
+                            new DescribeTablesResponse.Table("orders", "flotilla.orders", 0, 0, 0, -1, "", 0, -1, "")))
                     .build());
             kafka.on(ApiKey.VERIFY_TABLE, VerifyTableRequest.class, request -> VerifyTableResponse.builder()
                     .nextOffset(10)

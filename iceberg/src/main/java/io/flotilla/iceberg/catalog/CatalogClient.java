@@ -72,6 +72,11 @@ public final class CatalogClient implements Tables, AutoCloseable {
         } catch (NoSuchTableException | NoSuchNamespaceException e) {
             table = create(TableIdentifier.parse(name), initial);
         }
+        return version(name, table);
+    }
+
+    /** Prepares a table from {@link #load} for one commit. Throws if its progress is unknown. */
+    public TableVersion version(String name, Table table) {
         return new TableVersion(name, table, StoredProgress.read(table), limiter);
     }
 

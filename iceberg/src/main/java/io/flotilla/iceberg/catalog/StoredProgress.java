@@ -3,6 +3,7 @@ package io.flotilla.iceberg.catalog;
 import static java.util.stream.Collectors.joining;
 
 import io.flotilla.iceberg.progress.Progress;
+import io.flotilla.iceberg.rows.OwnFiles;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +17,7 @@ import org.apache.iceberg.util.SnapshotUtil;
  * the table's properties, which survive the expiry of snapshots.
  */
 public final class StoredProgress {
-    private static final String TOPIC_ID = "flotilla.topic-id";
+    private static final String TOPIC_ID = OwnFiles.TOPIC_ID;
     static final String OFFSETS = "flotilla.offsets";
     private static final String SKIPPED_OFFSETS = "flotilla.skipped-offsets";
     private static final String LAST_GAP_MS = "flotilla.last-gap-ms";
@@ -54,10 +55,15 @@ public final class StoredProgress {
         }
     }
 
+    /** Whether the snapshot stores a progress, as all of Flotilla's do. */
+    public static boolean isIn(Snapshot snapshot) {
+        return snapshot.summary() != null && snapshot.summary().containsKey(OFFSETS);
+    }
+
     private static Map<String, String> find(Table table) {
         long oldest = 0;
         for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
-            if (snapshot.summary() != null && snapshot.summary().containsKey(OFFSETS)) {
+            if (isIn(snapshot)) {
                 return snapshot.summary();
             }
             oldest = snapshot.sequenceNumber();

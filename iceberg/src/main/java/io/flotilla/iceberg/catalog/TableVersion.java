@@ -5,24 +5,67 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.flotilla.iceberg.commit.Tables;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.wire.message.ExportTableResponse.File;
+import java.util.HashSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
 import org.apache.iceberg.AppendFiles;
-import org.apache.iceberg.BaseTransaction;
+import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.ContentFileParser;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.relocated.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.iceberg.util.JsonUtil;
-import org.apache.iceberg.util.ThreadPools;
 
 /** A loaded table that nothing refreshes, so a commit builds on exactly the snapshot whose progress was read. */
-record TableVersion(String name, Table table, Progress progress, MetadataLimiter limiter) implements Tables.Version {
+public final class TableVersion implements Tables.Version {
     /** The JSON of one snapshot, without its offsets. */
     private static final long SNAPSHOT_BYTES = 1_000;
+
+    /** Iceberg's shared pool would hold up the JVM's exit for two minutes while the store hangs. */
+    private static final ExecutorService CALLING_THREAD = MoreExecutors.newDirectExecutorService();
+
+    private final String name;
+    private final Table table;
+    private final TableOperations operations;
+    private final Progress progress;
+    private final MetadataLimiter limiter;
+
+    TableVersion(String name, Table table, Progress progress, MetadataLimiter limiter) {
+        this.name = name;
+        this.table = table;
+        this.operations = ((HasTableOperations) table).operations();
+        this.progress = progress;
+        this.limiter = limiter;
+    }
+
+    /** Only for reading, and for writing data files. */
+    public Table table() {
+        return table;
+    }
+
+    public TableMetadata metadata() {
+        return operations.current();
+    }
+
+    /** The current snapshot's data files, each with its delete files. */
+    public CloseableIterable<FileScanTask> files() {
+        return table.newScan().planWith(CALLING_THREAD).planFiles();
+    }
+
+    @Override
+    public Progress progress() {
+        return progress;
+    }
 
     @Override
     public UUID tableId() {
@@ -53,36 +96,58 @@ record TableVersion(String name, Table table, Progress progress, MetadataLimiter
 
     @Override
     public boolean append(List<File> files, Progress next) {
-        BaseTransaction draft = (BaseTransaction) table.newTransaction();
-        AppendFiles append = draft.newAppend();
-        files.forEach(file -> append.appendFile(parse(file)));
-        StoredProgress.summary(next).forEach(append::set);
-        writeManifests(append);
-        TableMetadata appended = draft.currentMetadata();
-        TableMetadata updated = TableMetadata.buildFrom(appended)
-                .setProperties(StoredProgress.properties(next, appended.lastSequenceNumber()))
-                .build();
-        return limiter.call(name, () -> commit(draft, updated));
+        return addSnapshot(next, draft -> {
+            AppendFiles append = draft.newAppend();
+            files.forEach(file -> append.appendFile(parse(file)));
+            return append;
+        });
     }
 
-    private static boolean commit(BaseTransaction draft, TableMetadata updated) {
-        try {
-            // Not commitTransaction(): after a conflict it would append the files to whatever the table has become.
-            draft.underlyingOps().commit(draft.startMetadata(), updated);
-            return true;
-        } catch (CommitFailedException e) {
-            return false;
-        }
+    /**
+     * Replaces data files with others that hold the same rows, on the terms of {@link #append}. Throws if a file or any of its rows may have
+     * been deleted since the snapshot that they were read from.
+     */
+    public boolean replace(long readSnapshotId, List<DataFile> removed, List<DataFile> added) {
+        return addSnapshot(progress, draft -> {
+            RewriteFiles rewrite = draft.newRewrite().validateFromSnapshot(readSnapshotId);
+            removed.forEach(rewrite::deleteFile);
+            added.forEach(rewrite::addFile);
+            return rewrite;
+        });
     }
 
-    /** Avoids Iceberg's shared pool, which would hold up the JVM's exit for two minutes while the store hangs. */
-    private static void writeManifests(AppendFiles append) {
-        ExecutorService thread = ThreadPools.newFixedThreadPool("flotilla-iceberg-manifests", 1);
-        try {
-            append.scanManifestsWith(thread).writeManifestsWith(thread, 1).commit();
-        } finally {
-            thread.shutdownNow();
-        }
+    /** Removes snapshots, and deletes no file. Returns false if a branch or tag has moved, perhaps to one of them. */
+    public boolean expire(List<Long> snapshotIds) {
+        // Iceberg's client makes a commit depend only on the refs that it sets, so set each to its present value.
+        TableMetadata.Builder withoutRefs = TableMetadata.buildFrom(metadata());
+        metadata().refs().keySet().forEach(withoutRefs::removeRef);
+        TableMetadata.Builder updated =
+                TableMetadata.buildFrom(withoutRefs.discardChanges().build());
+        metadata().refs().forEach(updated::setRef);
+        return commit(updated.removeSnapshots(new HashSet<>(snapshotIds)).build());
+    }
+
+    private boolean addSnapshot(Progress next, Function<Table, SnapshotUpdate<?>> change) {
+        DraftOperations draft = new DraftOperations(operations);
+        SnapshotUpdate<?> update = change.apply(new BaseTable(draft, name));
+        StoredProgress.summary(next).forEach(update::set);
+        update.scanManifestsWith(CALLING_THREAD);
+        update.writeManifestsWith(CALLING_THREAD, 1);
+        update.commit();
+        return commit(TableMetadata.buildFrom(draft.current())
+                .setProperties(StoredProgress.properties(next, draft.current().lastSequenceNumber()))
+                .build());
+    }
+
+    private boolean commit(TableMetadata updated) {
+        return limiter.call(name, () -> {
+            try {
+                operations.commit(metadata(), updated);
+                return true;
+            } catch (CommitFailedException e) {
+                return false;
+            }
+        });
     }
 
     private DataFile parse(File file) {

@@ -44,6 +44,9 @@ public final class Committer {
     /** A round commits without the leaders that take longer. Their exports join a later round. */
     private static final long MAX_ROUND_MS = 30_000;
 
+    /** An older round commits nothing, so that upkeep can delete the files that no commit has taken for a day. */
+    private static final long STALE_ROUND_MS = 3_600_000;
+
     private static final int MAX_CONFLICTS = 3;
     private static final long SLOW_INTERVAL_MINUTES = 30;
 
@@ -65,6 +68,7 @@ public final class Committer {
     private final Target target;
     private final Brokers brokers;
     private final Context context;
+    private final CommitLock lock = new CommitLock(MAX_ROUND_MS);
     private volatile boolean stopped;
 
     /** Null between rounds. */
@@ -104,7 +108,13 @@ public final class Committer {
                 known.lastGapMs(),
                 known.errorRows(),
                 known.lastErrorMs(),
-                problem);
+                problem,
+                null);
+    }
+
+    /** The table's upkeep shares it. */
+    public CommitLock lock() {
+        return lock;
     }
 
     /** Starts no further commit. One that has begun may still succeed. */
@@ -167,7 +177,7 @@ public final class Committer {
             return Math.min(MAX_POLL_MS, MIN_POLL_MS + ageMs(current) / 8);
         }
         round = null;
-        Progress reached = commit(current);
+        Progress reached = lock.call(() -> commit(current));
         announce(request(current.tableId, reached, List.of()));
 
         known = reached;
@@ -194,7 +204,8 @@ public final class Committer {
         if (ended.metadataBytes > context.maxMetadataBytes()) {
             intervalMs = Math.max(intervalMs, MINUTES.toMillis(SLOW_INTERVAL_MINUTES));
             setProblem("The table has " + ended.snapshotCount + " snapshots, so it gets rows only every "
-                    + SLOW_INTERVAL_MINUTES + " minutes. Expire its snapshots");
+                    + SLOW_INTERVAL_MINUTES
+                    + " minutes. Set iceberg.upkeep=on, or shorten its history.expire.max-snapshot-age-ms");
         } else if (advanced || ended.pending().isEmpty()) {
             recovered();
         }
@@ -213,6 +224,9 @@ public final class Committer {
             Tables.Version table = open();
             if (!table.tableId().equals(current.tableId)) {
                 throw new IllegalStateException("The table was dropped; the export restarts at the log's start");
+            }
+            if (ageMs(current) > STALE_ROUND_MS) {
+                throw new IllegalStateException("A commit waited for over an hour; the export repeats it");
             }
             Optional<Progress> reached = append(table, exports);
             if (reached.isPresent()) {

@@ -30,7 +30,11 @@ public record OwnFiles(String tableMark, String topicMark) {
     }
 
     public static OwnFiles of(TableMetadata table) {
-        return new OwnFiles("flotilla-" + digest(table.uuid()), digest(table.property(TOPIC_ID, "")));
+        return of(table.uuid(), table.property(TOPIC_ID, ""));
+    }
+
+    public static OwnFiles of(String tableId, String topicId) {
+        return new OwnFiles("flotilla-" + digest(tableId), digest(topicId));
     }
 
     private static String digest(String id) {

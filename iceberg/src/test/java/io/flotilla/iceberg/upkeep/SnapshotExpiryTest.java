@@ -1,0 +1,141 @@
+package io.flotilla.iceberg.upkeep;
+
+import static io.flotilla.iceberg.upkeep.UpkeepFixture.range;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.DAYS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.rest.responses.LoadTableResponse;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("ci")
+final class SnapshotExpiryTest {
+    @AutoClose
+    private final UpkeepFixture lake = new UpkeepFixture();
+
+    SnapshotExpiryTest() throws IOException {}
+
+    @Test
+    void tagsBranchesAndStagedSnapshotsStayReadable() {
+        lake.export(1);
+        long tagged = lake.snapshot();
+        lake.export(1);
+        long inBranch = lake.snapshot();
+        lake.export(1);
+        lake.table()
+                .manageSnapshots()
+                .createTag("audit", tagged)
+                .setMaxRefAgeMs("audit", 1)
+                .createBranch("trial")
+                .setMinSnapshotsToKeep("trial", 2)
+                .commit();
+        lake.table().newAppend().stageOnly().commit();
+        lake.export(3);
+        lake.settle();
+        assertThat(lake.table().snapshots()).hasSize(5);
+        assertThat(lake.offsets(lake.table().snapshot("audit").snapshotId())).isEqualTo(range(0, 2));
+        assertThat(lake.offsets(inBranch)).isEqualTo(range(0, 4));
+        assertThat(lake.offsets(lake.table().snapshot("trial").snapshotId())).isEqualTo(range(0, 6));
+    }
+
+    @Test
+    void theExportSurvivesARollbackToAnotherWritersSnapshot() {
+        lake.export(2);
+        lake.table().newAppend().commit();
+        long foreign = lake.snapshot();
+        lake.table().manageSnapshots().createTag("audit", foreign).commit();
+        lake.export(3);
+        lake.settle();
+        long undone = lake.snapshot();
+        lake.table().manageSnapshots().setCurrentSnapshot(foreign).commit();
+        lake.settle();
+        assertThat(lake.offsets(undone)).isEqualTo(range(0, 10));
+        lake.export(1);
+        lake.settle();
+        assertThat(lake.offsets()).isEqualTo(range(0, 6));
+        assertThat(lake.stored("data")).hasSize(3);
+    }
+
+    @Test
+    void aRollbackDuringTheCommitKeepsItsSnapshot() {
+        lake.export(1);
+        long first = lake.snapshot();
+        lake.export(2);
+        lake.server.interceptNextCommit(expiry -> {
+            lake.table().manageSnapshots().rollbackTo(first).commit();
+            return expiry.get();
+        });
+        lake.settle();
+        assertThat(lake.offsets()).isEqualTo(range(0, 2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCommitWithoutEffectDeletesNoFile(boolean acknowledged) {
+        lake.export(3);
+        List<String> files = lake.stored("");
+        lake.step();
+        lake.pass(Duration.ofDays(2));
+        lake.server.interceptNextCommit(expiry -> {
+            if (acknowledged) {
+                return LoadTableResponse.builder().withTableMetadata(metadata()).build();
+            }
+            throw new IllegalStateException("timed out");
+        });
+        lake.step();
+        assertThat(lake.stored("")).hasSameElementsAs(files);
+    }
+
+    @Test
+    void aWrongClockExpiresNothingEarly() {
+        lake.export(3);
+        lake.clockErrorMs = DAYS.toMillis(400);
+        lake.step();
+        assertThat(lake.table().snapshots()).hasSize(3);
+    }
+
+    @Test
+    void theTablesOwnRetentionHolds() {
+        lake.export(3);
+        lake.set("history.expire.max-snapshot-age-ms", "" + DAYS.toMillis(7));
+        lake.set("history.expire.min-snapshots-to-keep", "2");
+        lake.settle();
+        assertThat(lake.table().snapshots()).hasSize(3);
+        lake.settle();
+        assertThat(lake.table().snapshots()).hasSize(2);
+    }
+
+    @Test
+    void deletesOnlyThisTablesMetadataFilesFromBeforeItsLog() {
+        lake.export(2);
+        String json = TableMetadataParser.toJson(metadata());
+        String directory = lake.table().location() + "/metadata/";
+        lake.store.addFile(directory + "old.metadata.json", json.getBytes(UTF_8));
+        lake.store.addFile(
+                directory + "other.metadata.json",
+                json.replace(metadata().uuid(), new UUID(3, 3).toString()).getBytes(UTF_8));
+        // The catalog's own writes are not listed.
+        String logged = metadata().metadataFileLocation();
+        lake.store.addFile(logged, lake.bytes(logged));
+        lake.store.addFile(directory + "next.metadata.json", json.getBytes(UTF_8));
+        lake.settle();
+        assertThat(lake.stored("metadata"))
+                .filteredOn(file -> file.endsWith(".json"))
+                .containsExactlyInAnyOrder(directory + "other.metadata.json", logged, directory + "next.metadata.json");
+    }
+
+    private TableMetadata metadata() {
+        return ((HasTableOperations) lake.table()).operations().current();
+    }
+}
