@@ -1,8 +1,10 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.DeadLetterTopics;
+import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.properties.GroupKey;
 import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
@@ -273,8 +275,7 @@ final class ConfigChanges {
             wanted.put(entry.name(), given(entry.name(), entry.value()));
         }
         ConfigResource resource = resource(asked);
-        OmittedSettings.keep(
-                resource, current(resource), wanted, new HashSet<>(wanted.keySet()), Set.of(), state.features);
+        OmittedSettings.keep(resource, current(resource), wanted, new HashSet<>(wanted.keySet()), state.features);
         return wanted;
     }
 
@@ -291,11 +292,11 @@ final class ConfigChanges {
         ConfigResource resource = resource(asked);
         SortedMap<String, String> wanted = new TreeMap<>(current(resource));
         Set<String> decided = new HashSet<>();
-        Set<String> deleted = new HashSet<>();
         for (IncrementalAlterConfigsRequest.Config entry : asked.configs()) {
             String name = entry.name();
-            boolean decides = entry.configOperation() != DELETE || ExplicitReset.VALUE.equals(entry.value());
-            (decides ? decided : deleted).add(name);
+            if (!fallsBackToProtection(entry)) {
+                decided.add(name);
+            }
             switch (entry.configOperation()) {
                 case SET -> wanted.put(name, entry.value());
                 case DELETE -> wanted.remove(name);
@@ -307,8 +308,16 @@ final class ConfigChanges {
                             "Unknown operation %d on configuration %s".formatted(entry.configOperation(), name));
             }
         }
-        OmittedSettings.keep(resource, current(resource), wanted, decided, deleted, state.features);
+        OmittedSettings.keep(resource, current(resource), wanted, decided, state.features);
         return wanted;
+    }
+
+    /** Older releases stored the default protection as the topic's own setting, which reconcilers delete. */
+    private boolean fallsBackToProtection(IncrementalAlterConfigsRequest.Config entry) {
+        return entry.configOperation() == DELETE
+                && entry.name().equals(DeletionProtection.NAME)
+                && !ExplicitReset.VALUE.equals(entry.value())
+                && layers.value(LogProperties.DEFAULT_DELETION_PROTECTION);
     }
 
     private static String given(String name, String value) {

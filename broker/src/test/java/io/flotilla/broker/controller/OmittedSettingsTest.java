@@ -50,11 +50,6 @@ class OmittedSettingsTest extends SettingRequests {
         assertThat(alter("t", SET, name, value)).isNull();
         assertThat(own("t")).contains(name);
         assertThat(alter("t", DELETE, name, null)).isNull();
-        assertThat(alter("t", DELETE, name, value)).isNull();
-        assertThat(stored("t")).containsEntry(name, value);
-        assertThat(own("t")).doesNotContain(name);
-
-        assertThat(alter("t", DELETE, name, ExplicitReset.VALUE)).isNull();
         assertThat(stored("t")).containsOnlyKeys("remote.log.delete.on.disable");
     }
 
@@ -65,9 +60,8 @@ class OmittedSettingsTest extends SettingRequests {
         reach(6);
         assertThat(alter(CLUSTER, SET, name, value)).isNull();
         assertThat(replace(CLUSTER)).isNull();
-        assertThat(alter(CLUSTER, DELETE, name, null)).isNull();
         assertThat(stored(CLUSTER)).isEqualTo(Map.of(name, value));
-        assertThat(alter(CLUSTER, DELETE, name, ExplicitReset.VALUE)).isNull();
+        assertThat(alter(CLUSTER, DELETE, name, null)).isNull();
         assertThat(stored(CLUSTER)).isEmpty();
     }
 
@@ -82,6 +76,9 @@ class OmittedSettingsTest extends SettingRequests {
         reach(6);
         alter("old", DELETE, PROTECTION, null);
         create("new");
+        create("lifted");
+        alter("lifted", DELETE, PROTECTION, ExplicitReset.VALUE);
+        assertThat(stored("lifted")).isEmpty();
         alter(CLUSTER, SET, "default.deletion.protection", "false");
         for (String topic : List.of("old", "new")) {
             alter(topic, SET, "retention.ms", "5");
