@@ -37,8 +37,7 @@ final class DraftOperations implements TableOperations {
 
     @Override
     public String metadataFileLocation(String name) {
-        return table.metadataFileLocation(
-                name.replace(".", "-" + OwnFiles.of(draft).mark() + "."));
+        return table.metadataFileLocation(OwnFiles.of(draft).markManifest(name));
     }
 
     @Override

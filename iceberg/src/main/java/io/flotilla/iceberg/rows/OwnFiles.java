@@ -12,7 +12,7 @@ import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.io.FileIO;
 
 /**
- * Tells the files that Flotilla wrote for a table from all others, by a mark at the end of their names. Stored tables depend on the
+ * Tells the files that Flotilla wrote for a table from all others, by a mark in their names. Stored tables depend on the
  * mark's form.
  *
  * @param tableMark distinguishes tables that share a location
@@ -24,6 +24,8 @@ public record OwnFiles(String tableMark, String topicMark) {
 
     /** The names that release 0.4.0 gave its files. Other users of Iceberg's library choose such names too. */
     private static final Pattern UNMARKED = Pattern.compile("00000-0-[0-9a-f-]{36}-\\d{5}\\.parquet$");
+
+    private static final Pattern UUID_END = Pattern.compile("[0-9a-f]{12}(?=(-m\\d+)?\\.avro$)");
 
     public static OwnFiles of(Table table) {
         return of(((HasTableOperations) table).operations().current());
@@ -42,14 +44,20 @@ public record OwnFiles(String tableMark, String topicMark) {
                 .toHexDigits(UUID.nameUUIDFromBytes(id.getBytes(UTF_8)).getLeastSignificantBits());
     }
 
-    /** Goes before the extension of each new file. */
+    /** Goes before the extension of each new data file. */
     public String mark() {
         return tableMark + "-" + topicMark;
     }
 
+    /** Marks the name of a manifest or manifest list inside its UUID, because table buckets refuse names of another form. */
+    public String markManifest(String name) {
+        return UUID_END.matcher(name).replaceFirst(digest(mark()).substring(4));
+    }
+
     /** Whether the table's present topic wrote the file. Nothing less proves that a file outside the snapshots is ours. */
     public boolean hasMark(String location) {
-        return location.contains(mark() + ".");
+        return location.contains(mark() + ".")
+                || (UUID_END.matcher(location).find() && markManifest(location).equals(location));
     }
 
     /** Whether {@link #contains} can be true, judging by the name alone. */

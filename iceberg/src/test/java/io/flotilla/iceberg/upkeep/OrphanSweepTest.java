@@ -31,6 +31,7 @@ final class OrphanSweepTest {
         lake.rename(
                 lake.write(7),
                 OwnFiles.of("another table", UpkeepFixture.TOPIC.toString()).mark() + ".parquet");
+        lake.rename(lake.write(7), tableId + "-m0.avro");
         List<String> kept = lake.stored("");
         lake.server.interceptNextCommit(commit -> {
             throw new IllegalStateException("timed out");
@@ -38,7 +39,10 @@ final class OrphanSweepTest {
         assertThatThrownBy(() -> lake.export(1)).hasMessageContaining("timed out");
         List<String> orphans =
                 lake.stored("").stream().filter(file -> !kept.contains(file)).toList();
-        assertThat(orphans).as("a data file, a manifest and its list").hasSize(3);
+        assertThat(orphans)
+                .as("a data file, a manifest and its list")
+                .hasSize(3)
+                .anyMatch(file -> file.matches(".*/[0-9a-f-]{36}-m0\\.avro"));
 
         lake.settle();
         assertThat(lake.stored("")).as("the commit can still succeed").containsAll(orphans);
