@@ -15,7 +15,7 @@ public final class AuditSchedule {
     private long dueMs = Long.MIN_VALUE;
 
     /** The broker's last full audit that this schedule has joined. */
-    private long joinedMs = Long.MIN_VALUE;
+    private long joinedMs;
 
     private boolean isPartOfFullAudit;
     private boolean requested = true;
@@ -23,6 +23,7 @@ public final class AuditSchedule {
 
     public AuditSchedule(TierServices services) {
         this.services = services;
+        this.joinedMs = services.losses().fullAuditMs(services.elapsedMs());
         // Spread out, because a broker often gains many leaderships at once.
         this.nextPauseMs = services.environment()
                 .random()
@@ -31,23 +32,21 @@ public final class AuditSchedule {
     }
 
     public boolean isDue() {
-        return isInDoubt() || services.elapsedMs() >= dueMs;
+        return requested || runsOnRequest || isFullAuditDue() || services.elapsedMs() >= dueMs;
     }
 
     /** Whether the backup must not count as caught up before an audit ends. A routine audit raises no doubt. */
     public boolean isInDoubt() {
-        return requested || runsOnRequest || isFullAuditDue();
+        return requested || runsOnRequest || services.losses().fullAuditMs(Long.MAX_VALUE) > joinedMs;
     }
 
     private boolean isFullAuditDue() {
-        long fullMs = services.losses().fullAuditMs();
-        return fullMs > joinedMs && services.elapsedMs() >= fullMs;
+        return services.losses().fullAuditMs(services.elapsedMs()) > joinedMs;
     }
 
     /** A spot check has failed. */
     public void request() {
         requested = true;
-        requestFullAudit();
     }
 
     public void begin() {
@@ -55,7 +54,8 @@ public final class AuditSchedule {
         requested = false;
         isPartOfFullAudit = isFullAuditDue();
         if (isPartOfFullAudit) {
-            joinedMs = services.losses().fullAuditMs();
+            joinedMs = services.losses().fullAuditMs(services.elapsedMs());
+            services.losses().joinFullAudit();
         }
     }
 
@@ -70,20 +70,15 @@ public final class AuditSchedule {
                         owner,
                         objects,
                         key);
-        if (!isPartOfFullAudit) {
-            requestFullAudit();
+        if (!isPartOfFullAudit && !isFullAuditDue()) {
+            services.losses().requestFullAudit(services.elapsedMs());
         }
-    }
-
-    private void requestFullAudit() {
-        services.losses()
-                .requestFullAudit(services.elapsedMs(), services.settings().minAuditPauseMs());
     }
 
     /** Ends an audit. If a problem remains, the next one comes early, to notice its repair. */
     public void end(boolean hasProblem) {
         runsOnRequest = false;
-        dueMs = services.elapsedMs() + (hasProblem ? services.settings().minAuditPauseMs() : nextPauseMs);
+        dueMs = services.elapsedMs() + (hasProblem ? services.settings().recheckMs() : nextPauseMs);
         nextPauseMs = services.settings().sweepIntervalMs();
     }
 }

@@ -13,10 +13,17 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class StoreLosses {
     private static final long REPORT_MS = TimeUnit.DAYS.toMillis(1);
 
+    /** Limits audits of everything to ten partitions a second on average, however often objects disappear. */
+    private static final long PAUSE_PER_AUDIT_MS = 100;
+
+    /** When the last two audits of everything were due. Only the latest can lie in the future. */
+    private record FullAudits(long previousMs, long latestMs, AtomicLong joined) {}
+
     private record Recent(long objects, String lastKey, long lastMs) {}
 
     private final AtomicReference<Recent> recent = new AtomicReference<>(new Recent(0, "", 0));
-    private final AtomicLong fullAuditMs = new AtomicLong(Long.MIN_VALUE);
+    private final AtomicReference<FullAudits> fullAudits =
+            new AtomicReference<>(new FullAudits(Long.MIN_VALUE, Long.MIN_VALUE, new AtomicLong()));
 
     void add(int objects, String key, long nowMs) {
         recent.updateAndGet(
@@ -32,13 +39,24 @@ public final class StoreLosses {
                         .formatted(now.objects(), now.lastKey()));
     }
 
-    /** Schedules an audit of everything, at least {@code pauseMs} after the last one. */
-    void requestFullAudit(long nowMs, long pauseMs) {
-        fullAuditMs.updateAndGet(last -> last >= nowMs ? last : Math.max(nowMs, last + pauseMs));
+    /** Schedules an audit of everything, unless one is waiting. */
+    void requestFullAudit(long nowMs) {
+        fullAudits.updateAndGet(old -> old.latestMs() > nowMs
+                ? old
+                : new FullAudits(
+                        old.latestMs(),
+                        Math.max(nowMs, old.latestMs() + old.joined().get() * PAUSE_PER_AUDIT_MS),
+                        new AtomicLong()));
     }
 
-    /** When the latest audit of everything was due, or will be. */
-    long fullAuditMs() {
-        return fullAuditMs.get();
+    /** When the last audit of everything up to a time is due. */
+    long fullAuditMs(long untilMs) {
+        FullAudits now = Objects.requireNonNull(fullAudits.get());
+        return now.latestMs() <= untilMs ? now.latestMs() : now.previousMs();
+    }
+
+    /** Counts an audit towards the pause that follows. */
+    void joinFullAudit() {
+        Objects.requireNonNull(fullAudits.get()).joined().incrementAndGet();
     }
 }

@@ -39,8 +39,8 @@ public record TierSettings(
         return Math.max(maxBackoffMs(), sweepIntervalMs / 120);
     }
 
-    /** The time between two audits while objects keep disappearing, in milliseconds: 5 minutes by default. */
-    long minAuditPauseMs() {
+    /** The time between two audits while objects are missing, in milliseconds: 5 minutes by default. */
+    long recheckMs() {
         return Math.max(pollMs(), sweepIntervalMs / 12);
     }
 

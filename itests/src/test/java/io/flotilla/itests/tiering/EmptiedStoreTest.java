@@ -1,0 +1,44 @@
+package io.flotilla.itests.tiering;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.itests.harness.Cli;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The store loses everything under an idle cluster, whose next routine audit is far away. */
+@Tag("ci")
+final class EmptiedStoreTest {
+    @Test
+    void theStatusWaitsUntilEverythingIsSavedAgain(@TempDir Path store, @TempDir Path trash) throws Exception {
+        try (SavedClusters clusters = new SavedClusters(store)) {
+            Cli old = clusters.start(1, Map.of());
+            old.out("topic create copied -p 3");
+            old.out("topic create tiered -p 3 -c remote.storage.enable=true");
+            old.out("produce copied");
+            old.out("produce tiered");
+            old.out("group seek app --create consumer --topic copied --partition 0 --to-offset 0");
+            Backup.await(old);
+            assertThat(old.out("cluster health --json")).doesNotContain("lost");
+
+            try (Stream<Path> prefixes = Files.list(store)) {
+                Files.move(prefixes.findFirst().orElseThrow(), trash.resolve("expired"));
+            }
+            Backup.await(old);
+            assertThat(old.out("backup verify")).contains("intact");
+            assertThat(old.out("cluster health --json")).contains("store_lost_objects");
+            clusters.destroy(old);
+
+            Cli fresh = clusters.start(1, Map.of());
+            fresh.out("cluster restore --yes");
+            assertThat(fresh.out("consume copied --from-beginning --until-end")).hasLineCount(3);
+            assertThat(fresh.out("consume tiered --from-beginning --until-end")).hasLineCount(3);
+            assertThat(fresh.out("group list")).contains("app");
+        }
+    }
+}
