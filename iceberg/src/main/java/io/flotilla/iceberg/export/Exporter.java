@@ -11,6 +11,7 @@ import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.table.CommittedRecords;
 import io.flotilla.iceberg.catalog.CatalogClient;
+import io.flotilla.iceberg.rows.Decoding;
 import io.flotilla.iceberg.rows.TableWriter;
 import io.flotilla.wire.message.ExportTableResponse.Export;
 import io.flotilla.wire.message.ExportTableResponse.File;
@@ -147,12 +148,14 @@ public final class Exporter {
                 throw new IllegalStateException("The table was dropped during an export");
             }
             MemoryPool pool = core.memory().pool(Pool.ICEBERG);
-            long share = pool.limitBytes() / core.config().get(IcebergProperties.THREADS);
+            // The upkeep thread takes a share too.
+            long share = pool.limitBytes() / (core.config().get(IcebergProperties.THREADS) + 1);
             long bytes = Math.max(MIN_MEMORY_BYTES, Math.min(MAX_MEMORY_BYTES, share));
-            RegistryLookup schemas = job.target().decode()
+            Decoding decoding = job.target().decode()
                     ? new RegistryLookup(core, job.target().topic(), () -> readNanos)
+                            .decoding(job.target().settings().defaultSchema())
                     : null;
-            output = new Output(table, new TableWriter(table, schemas, bytes - READ_BYTES), pool.lease(bytes));
+            output = new Output(table, new TableWriter(table, decoding, bytes - READ_BYTES), pool.lease(bytes));
         }
         return output.writer();
     }

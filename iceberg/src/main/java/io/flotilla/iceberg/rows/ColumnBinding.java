@@ -7,6 +7,7 @@ import io.flotilla.schemas.model.DataType;
 import io.flotilla.schemas.model.DataType.Scalar;
 import io.flotilla.schemas.model.InvalidDataException;
 import io.flotilla.schemas.model.TypedReader;
+import io.flotilla.schemas.model.TypedValue.Interpreted;
 import io.flotilla.schemas.model.TypedValue.Unfit;
 import io.flotilla.schemas.text.JsonText;
 import io.netty.buffer.ByteBuf;
@@ -40,6 +41,7 @@ final class ColumnBinding {
     private final @Nullable String whyMissing;
     private final Converter root;
     private @Nullable String error;
+    private boolean exact;
     private long values;
 
     /** @param whyMissing the error for a field without a column; null to ignore such fields */
@@ -51,6 +53,7 @@ final class ColumnBinding {
     /** Returns a row in which only the value's columns are set. */
     Row toRow(Object struct) throws InvalidDataException {
         error = null;
+        exact = true;
         values = 0;
         return (Row) requireNonNull(root.convert(struct));
     }
@@ -59,6 +62,11 @@ final class ColumnBinding {
     @Nullable
     String error() {
         return error;
+    }
+
+    /** Whether the last row's columns hold all of its value. */
+    boolean isExact() {
+        return exact && error == null;
     }
 
     private @Nullable Object fill(Slot slot, @Nullable Object value) throws InvalidDataException {
@@ -75,6 +83,9 @@ final class ColumnBinding {
     }
 
     private Slot slot(String path, DataType type, Type column) {
+        if (type instanceof DataType.Annotated annotated) {
+            return new Slot(path, annotated(path, annotated, column));
+        }
         if (type instanceof DataType.Struct struct && column.isStructType()) {
             return new Slot(path, struct(path + ".", struct, column.asStructType()));
         }
@@ -87,6 +98,18 @@ final class ColumnBinding {
                     path, map(slot(path, map.key(), entries.keyType()), slot(path, map.value(), entries.valueType())));
         }
         return new Slot(path, scalar(type, column));
+    }
+
+    private Converter annotated(String path, DataType.Annotated type, Type column) {
+        if (!SchemaEvolution.isLogical(column, type)) {
+            Slot plain = slot(path, type.plain(), column);
+            return value -> fill(plain, ((Interpreted) value).plain());
+        }
+        Slot logical = slot(path, type.logical(), column);
+        return value -> {
+            exact &= ((Interpreted) value).exact();
+            return fill(logical, ((Interpreted) value).logical());
+        };
     }
 
     private Converter struct(String prefix, DataType.Struct type, StructType struct) {

@@ -38,7 +38,8 @@ final class ColumnNames {
         this.topLevel = topLevel;
         for (int i = 0; i < columns.size(); i++) {
             NestedField column = columns.get(i);
-            if (!isReserved(column.name())) {
+            // An older release may have given a field a name that is reserved now.
+            if (!isReserved(column.name()) || namesField(column)) {
                 byName.put(lowerCase(column.name()), i);
                 byComment.putIfAbsent(String.valueOf(column.doc()), i);
             }
@@ -47,6 +48,10 @@ final class ColumnNames {
 
     static String comment(DataType.Field field) {
         return COMMENT + new String(field.name().getBytes(UTF_8), UTF_8);
+    }
+
+    static boolean namesField(NestedField column) {
+        return String.valueOf(column.doc()).startsWith(COMMENT);
     }
 
     /** Returns for each field the position of its column, or {@link #NO_COLUMN}. No two fields get the same column. */

@@ -30,20 +30,36 @@ final class SchemaEvolution {
     private static final String PLACEHOLDER = "_empty";
 
     private final Schema schema;
+    private final boolean typedColumns;
     private final List<Consumer<UpdateSchema>> changes = new ArrayList<>();
     /** Also serves as a provisional id, which Iceberg replaces. */
     private int newColumns;
 
-    private SchemaEvolution(Schema schema) {
+    private SchemaEvolution(Schema schema, boolean typedColumns) {
         this.schema = schema;
+        this.typedColumns = typedColumns;
+    }
+
+    /** Whether the table has a column for every field of the type. */
+    static boolean hasColumns(Schema schema, DataType.Struct type) {
+        SchemaEvolution plan = new SchemaEvolution(schema, false);
+        plan.extend(null, schema.asStruct(), type);
+        return plan.newColumns == 0;
+    }
+
+    /** Whether a column takes the logical values of a type. One that was created for the plain values keeps getting those. */
+    static boolean isLogical(Type column, DataType.Annotated type) {
+        return column.typeId() == requireNonNull(primitive(type.logical())).typeId();
     }
 
     /**
      * Commits the changes that the type needs, in competition with other brokers. Throws if the catalog is unavailable.
      *
+     * @param named whether its rows have a record type
+     * @param typedColumns as in {@link Decoding}
      * @return why the table cannot have the new columns; null if it has them
      */
-    static @Nullable String follow(Table table, DataType.Struct type) {
+    static @Nullable String follow(Table table, DataType.Struct type, boolean named, boolean typedColumns) {
         String tooWide = "the table would have more than " + MAX_COLUMNS + " columns";
         if (type.fields().size() > MAX_COLUMNS) {
             return tooWide;
@@ -51,7 +67,11 @@ final class SchemaEvolution {
         CommitFailedException conflict = null;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Schema schema = table.schema();
-            SchemaEvolution plan = new SchemaEvolution(schema);
+            SchemaEvolution plan = new SchemaEvolution(schema, typedColumns);
+            if (named && typedColumns && schema.asStruct().caseInsensitiveField(TableLayout.RECORD_TYPE) == null) {
+                plan.changes.add(update -> update.addColumn(
+                        TableLayout.RECORD_TYPE, Types.StringType.get(), "The name of the value's record or message"));
+            }
             plan.extend(null, schema.asStruct(), type);
             if (plan.changes.isEmpty()) {
                 return null;
@@ -124,7 +144,9 @@ final class SchemaEvolution {
         Type column = schema.findType(id);
         String path = schema.findColumnName(id);
         Type.PrimitiveType wanted = primitive(type);
-        if (type instanceof DataType.Struct struct && column.isStructType()) {
+        if (type instanceof DataType.Annotated annotated) {
+            widen(id, isLogical(column, annotated) ? annotated.logical() : annotated.plain());
+        } else if (type instanceof DataType.Struct struct && column.isStructType()) {
             extend(path, column.asStructType(), struct);
         } else if (type instanceof DataType.ListOf list && column.isListType()) {
             widen(column.asListType().elementId(), list.element());
@@ -144,6 +166,9 @@ final class SchemaEvolution {
     }
 
     private Type newType(DataType type) {
+        if (type instanceof DataType.Annotated annotated) {
+            return newType(typedColumns ? annotated.logical() : annotated.plain());
+        }
         if (type instanceof DataType.Struct struct) {
             ColumnNames names = new ColumnNames(List.of(), false);
             List<NestedField> columns = struct.fields().stream()

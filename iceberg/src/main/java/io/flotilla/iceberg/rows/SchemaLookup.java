@@ -1,7 +1,7 @@
 package io.flotilla.iceberg.rows;
 
 import io.flotilla.schemas.model.InvalidSchemaException;
-import io.flotilla.schemas.model.Schema;
+import io.flotilla.schemas.model.SchemaFinder.Found;
 import io.flotilla.schemas.model.SchemaId;
 
 /** Finds the schemas that one topic's values name. */
@@ -12,5 +12,5 @@ public interface SchemaLookup {
      *
      * @throws InvalidSchemaException if the registry certainly lacks the schema, or it cannot be parsed. The message goes into the row
      */
-    Schema find(SchemaId id) throws InvalidSchemaException;
+    Found find(SchemaId id) throws InvalidSchemaException;
 }

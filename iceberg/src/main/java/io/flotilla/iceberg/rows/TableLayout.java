@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.apache.avro.util.Utf8;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
@@ -34,6 +36,9 @@ public final class TableLayout {
     static final String KAFKA = "_kafka";
     static final String VALUE = "_value";
     static final String ERROR = "_error";
+    /** Added with the first value that has a type name. It is not in _kafka, because release 0.4.0 refuses any change there. */
+    static final String RECORD_TYPE = "_record_type";
+
     static final String PARTITION = KAFKA + ".partition";
     static final String OFFSET = KAFKA + ".offset";
     private static final String TIMESTAMP = KAFKA + ".timestamp";
@@ -70,6 +75,8 @@ public final class TableLayout {
     private final int kafkaAt;
     private final int valueAt;
     private final int errorAt;
+    /** -1 if the table has no such column. */
+    private final int recordTypeAt;
 
     TableLayout(Schema tableSchema) {
         this.tableSchema = tableSchema;
@@ -77,6 +84,11 @@ public final class TableLayout {
         this.kafkaAt = position(tableSchema, KAFKA);
         this.valueAt = position(tableSchema, VALUE);
         this.errorAt = position(tableSchema, ERROR);
+        NestedField recordType = tableSchema.asStruct().caseInsensitiveField(RECORD_TYPE);
+        boolean isOurs = recordType != null
+                && recordType.type().equals(Types.StringType.get())
+                && !ColumnNames.namesField(recordType);
+        this.recordTypeAt = isOurs ? tableSchema.columns().indexOf(recordType) : -1;
         for (NestedField column : tableSchema.columns()) {
             if (column.isRequired() && !column.name().equalsIgnoreCase(KAFKA)) {
                 throw new IllegalStateException("The table's column " + column.name()
@@ -119,7 +131,10 @@ public final class TableLayout {
 
     /** Whether Flotilla or the query engines use this lower-case name for a column of their own. */
     static boolean isReserved(String name) {
-        return SCHEMA.findField(name) != null || name.equals(DAY) || MetadataColumns.isMetadataColumn(name);
+        return SCHEMA.findField(name) != null
+                || name.equals(RECORD_TYPE)
+                || name.equals(DAY)
+                || MetadataColumns.isMetadataColumn(name);
     }
 
     Schema tableSchema() {
@@ -127,17 +142,17 @@ public final class TableLayout {
     }
 
     /** Returns a row with the value's bytes and no decoded columns. */
-    Row rawRow(int partition, Record record, @Nullable String schemaId, @Nullable String error) {
+    Row rawRow(int partition, Record record, @Nullable CharSequence schemaId, @Nullable String error) {
         Row row = Row.ofNulls(width);
         setMetadata(row, partition, record, schemaId);
         setBytes(row, record, error);
         return row;
     }
 
-    void setMetadata(Row row, int partition, Record record, @Nullable String schemaId) {
+    void setMetadata(Row row, int partition, Record record, @Nullable CharSequence schemaId) {
         List<Row> headers = new ArrayList<>(record.headers().size());
         for (RecordHeader header : record.headers()) {
-            headers.add(Row.of(header.key(), copy(header.value())));
+            headers.add(Row.of(new Utf8(header.key()), copy(header.value())));
         }
         long millis = record.timestamp();
         boolean valid = millis != RecordBatch.NO_TIMESTAMP && millis >= MIN_TIMESTAMP && millis <= MAX_TIMESTAMP;
@@ -156,6 +171,22 @@ public final class TableLayout {
     void setBytes(Row row, Record record, @Nullable String error) {
         row.set(valueAt, copy(record.value()));
         row.set(errorAt, error);
+    }
+
+    void setRecordType(Row row, @Nullable CharSequence name) {
+        if (recordTypeAt >= 0) {
+            row.set(recordTypeAt, name);
+        }
+    }
+
+    @Nullable
+    String recordType(StructLike row) {
+        return recordTypeAt < 0 ? null : Objects.toString(row.get(recordTypeAt, Object.class), null);
+    }
+
+    /** The row must be decoded. */
+    String schemaId(StructLike row) {
+        return metadata(row).get(SCHEMA_ID_AT, Object.class).toString();
     }
 
     int partition(StructLike row) {

@@ -3,12 +3,17 @@ package io.flotilla.iceberg.rows;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.iceberg.parquet.ParquetRows;
+import io.flotilla.iceberg.rows.Decoding.DefaultSchema;
+import io.flotilla.schemas.model.SchemaId;
 import io.flotilla.wire.record.Record;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import net.jpountz.xxhash.XXHash64;
 import net.jpountz.xxhash.XXHashFactory;
 import org.apache.iceberg.FileScanTask;
@@ -36,9 +41,24 @@ public final class TableReader {
     /** The bit of a fingerprint that says whether the record must be decoded for the comparison. */
     private static final long DECODED = 1;
 
+    private static final int MAX_ORIGINS = 10_000;
+
+    /** The schema and type that a row says it was decoded with. */
+    private record Origin(String schemaId, @Nullable String recordType) {
+        Optional<DefaultSchema> asDefault() {
+            try {
+                return Optional.of(new DefaultSchema(new SchemaId.Id(Integer.parseInt(schemaId)), recordType));
+            } catch (NumberFormatException guid) {
+                return Optional.empty();
+            }
+        }
+    }
+
     private final Table table;
     private final RowMapper mapper;
     private final TableLayout layout;
+    /** With their rows' offsets. Only the row tells which schema was the latest when a value without an id was exported. */
+    private final Map<Origin, LongSummaryStatistics> origins = new HashMap<>();
 
     public TableReader(Table table, SchemaLookup schemas) {
         this.table = table;
@@ -65,6 +85,7 @@ public final class TableReader {
                             && offset >= fromOffset
                             && offset < toOffset
                             && !deleted.contains(row)) {
+                        rememberOrigin(row);
                         rows.accept(offset, fingerprint(row));
                     }
                 });
@@ -76,10 +97,36 @@ public final class TableReader {
 
     /** Whether the row holds the record. Of a row with an error, it compares the bytes and not the decoded columns. */
     public boolean matches(int partition, Record record, long fingerprint) {
-        Row expected = (fingerprint & DECODED) == 0
-                ? layout.rawRow(partition, record, null, null)
-                : mapper.toRow(partition, record);
+        if ((fingerprint & DECODED) == 0 || record.value() == null) {
+            return fingerprint(layout.rawRow(partition, record, null, null)) == fingerprint;
+        }
+        Row expected = mapper.toRow(partition, record);
+        if (layout.isDecoded(expected)) {
+            return matchesDecoded(expected, fingerprint);
+        }
+        return origins.entrySet().stream()
+                .filter(origin -> origin.getValue().getMin() <= record.offset()
+                        && record.offset() <= origin.getValue().getMax())
+                .flatMap(origin -> origin.getKey().asDefault().stream())
+                .anyMatch(schema -> matchesDecoded(mapper.toRow(partition, record, schema), fingerprint));
+    }
+
+    private boolean matchesDecoded(Row expected, long fingerprint) {
+        if (fingerprint(expected) == fingerprint) {
+            return true;
+        }
+        // The row may be older than this column.
+        layout.setRecordType(expected, null);
         return fingerprint(expected) == fingerprint;
+    }
+
+    private void rememberOrigin(StructLike row) {
+        if (layout.isDecoded(row) && origins.size() < MAX_ORIGINS) {
+            origins.computeIfAbsent(
+                            new Origin(layout.schemaId(row), layout.recordType(row)),
+                            unused -> new LongSummaryStatistics())
+                    .accept(layout.offset(row));
+        }
     }
 
     private long fingerprint(StructLike row) {

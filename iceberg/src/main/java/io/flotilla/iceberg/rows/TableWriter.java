@@ -50,12 +50,12 @@ public final class TableWriter implements AutoCloseable {
     /**
      * Creates a writer, which opens no file before its first record.
      *
-     * @param schemas null to keep values as bytes
+     * @param decoding null to keep values as bytes
      * @param memoryBytes roughly the heap that it takes, beside the current record
      */
-    public TableWriter(Table table, @Nullable SchemaLookup schemas, long memoryBytes) {
+    public TableWriter(Table table, @Nullable Decoding decoding, long memoryBytes) {
         this.table = table;
-        this.mapper = RowMapper.forWriting(table, schemas);
+        this.mapper = RowMapper.forWriting(table, decoding);
         this.maxWaitingBytes = memoryBytes / 3;
         this.files = new RollingFiles(table, memoryBytes - maxWaitingBytes);
         adoptLayout();

@@ -84,8 +84,8 @@ class SchemaEvolutionTest {
 
     @Test
     void twoBrokersAddColumnsAtOnce() throws Exception {
-        try (TableWriter first = new TableWriter(table.load(), table, TestTable.MEMORY);
-                TableWriter second = new TableWriter(table.load(), table, TestTable.MEMORY)) {
+        try (TableWriter first = new TableWriter(table.load(), table.decoding(table), TestTable.MEMORY);
+                TableWriter second = new TableWriter(table.load(), table.decoding(table), TestTable.MEMORY)) {
             first.write(0, table.add(integers("a", "b"), "{'a':1,'b':2}"));
             second.write(0, table.add(integers("c", "a"), "{'a':3,'c':4}"));
             table.append(Stream.concat(first.finish().stream(), second.finish().stream())

@@ -7,6 +7,7 @@ import io.flotilla.iceberg.parquet.ParquetRows;
 import io.flotilla.schemas.Schemas;
 import io.flotilla.schemas.model.InvalidDataException;
 import io.flotilla.schemas.model.InvalidSchemaException;
+import io.flotilla.schemas.model.SchemaFinder.Found;
 import io.flotilla.schemas.model.SchemaId;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
@@ -21,8 +22,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.AppendFiles;
@@ -45,6 +50,9 @@ final class TestTable implements SchemaLookup {
     private final InMemoryCatalog catalog = new InMemoryCatalog();
     private final Map<SchemaId, io.flotilla.schemas.model.Schema> schemas = new HashMap<>();
     final List<Record> records = new ArrayList<>();
+    final Set<SchemaId> foreign = new HashSet<>();
+    Supplier<Decoding.DefaultSchema> defaultSchema;
+    boolean typedColumns = true;
     private int committed;
 
     TestTable() {
@@ -58,11 +66,11 @@ final class TestTable implements SchemaLookup {
     }
 
     @Override
-    public io.flotilla.schemas.model.Schema find(SchemaId id) throws InvalidSchemaException {
+    public Found find(SchemaId id) throws InvalidSchemaException {
         if (!schemas.containsKey(id)) {
             throw new InvalidSchemaException("no such schema");
         }
-        return schemas.get(id);
+        return new Found(id, schemas.get(id), foreign.contains(id));
     }
 
     /** Here and in values, single quotes stand for double ones. */
@@ -85,7 +93,10 @@ final class TestTable implements SchemaLookup {
         String json = value.replace('\'', '"');
         return add(
                 NOON,
-                id.frame(find(id).type() == SchemaType.JSON ? json.getBytes(UTF_8) : find(id).encode(json, null)));
+                id.frame(
+                        find(id).schema().type() == SchemaType.JSON
+                                ? json.getBytes(UTF_8)
+                                : find(id).schema().encode(json, null)));
     }
 
     Record add(long timestamp, byte[] value, RecordHeader... headers) {
@@ -99,8 +110,12 @@ final class TestTable implements SchemaLookup {
         return record;
     }
 
+    Decoding decoding(SchemaLookup lookup) {
+        return lookup == null ? null : new Decoding(lookup, defaultSchema, typedColumns);
+    }
+
     List<DataFile> commit(SchemaLookup lookup, long memory) {
-        try (TableWriter writer = new TableWriter(load(), lookup, memory)) {
+        try (TableWriter writer = new TableWriter(load(), decoding(lookup), memory)) {
             records.subList(committed, records.size()).forEach(record -> writer.write(0, record));
             List<DataFile> files = writer.finish();
             append(files);
@@ -132,12 +147,20 @@ final class TestTable implements SchemaLookup {
     /** Commits, and returns each row's decoded columns, then "+bytes" and the error if it has them. */
     List<String> values() throws IOException {
         commit(this, MEMORY);
+        int recordType = load().schema().columns().stream()
+                .map(NestedField::name)
+                .toList()
+                .indexOf(TableLayout.RECORD_TYPE);
         return rows().stream()
-                .map(row -> fields(row, 3)
+                .map(row -> fields(row, i -> i >= 3 && i != recordType)
                         + (row.get(1, Object.class) == null ? "" : " +bytes")
                         + (row.get(2, Object.class) == null ? "" : " " + row.get(2, Object.class)))
                 .map(String::strip)
                 .toList();
+    }
+
+    List<String> recordTypes() throws IOException {
+        return rows().stream().map(TableLayout.check(load())::recordType).toList();
     }
 
     List<StructLike> rows() throws IOException {
@@ -155,6 +178,7 @@ final class TestTable implements SchemaLookup {
     String columns() {
         return load().schema().columns().stream()
                 .skip(3)
+                .filter(column -> !column.name().equals(TableLayout.RECORD_TYPE))
                 .map(NestedField::toString)
                 .collect(Collectors.joining(", "))
                 .replaceAll("\\b\\d+: |optional | \\(Field: [^)]*\\)", "");
@@ -162,7 +186,7 @@ final class TestTable implements SchemaLookup {
 
     static String text(Object value) {
         if (value instanceof StructLike struct) {
-            return "(" + fields(struct, 0) + ")";
+            return "(" + fields(struct, i -> true) + ")";
         }
         if (value instanceof List<?> list) {
             return list.stream().map(TestTable::text).toList().toString();
@@ -177,8 +201,9 @@ final class TestTable implements SchemaLookup {
                 : String.valueOf(value).replace('"', '\'');
     }
 
-    private static String fields(StructLike struct, int from) {
-        return IntStream.range(from, struct.size())
+    private static String fields(StructLike struct, IntPredicate shown) {
+        return IntStream.range(0, struct.size())
+                .filter(shown)
                 .mapToObj(i -> text(struct.get(i, Object.class)))
                 .collect(Collectors.joining(", "));
     }

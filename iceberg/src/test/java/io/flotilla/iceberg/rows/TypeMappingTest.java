@@ -39,6 +39,17 @@ class TypeMappingTest {
             {'type':'map','values':{'type':'array','items':'null'}} | {'k':[null],'l':[]} | map<string, list<string>> | {k=[null], l=[]}
             {'type':'record','name':'E','fields':[]} | {} | struct<_empty: boolean> | (null)
             {'type':'array','items':'R'} | [{'f':[{'f':[]}]},{'f':[]}] | list<string> | [{'f':[{'f':[]}]}, {'f':[]}]
+            ['null',{'type':'int','connect.name':'io.debezium.time.Date'}] | -1 | date | -1
+            {'type':'int','connect.name':'io.debezium.time.Time'} | 3723004 | string | 01:02:03.004
+            {'type':'long','connect.name':'io.debezium.time.MicroTime'} | -90000000001 | string | -25:00:00.000001
+            {'type':'long','connect.name':'io.debezium.time.Timestamp'} | -1001 | timestamp | -1001000
+            {'type':'long','connect.name':'io.debezium.time.NanoTimestamp'} | 2001 | timestamp | 2 +bytes
+            {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | 9223372036825200000 | timestamp | null +bytes field f: the value is malformed or out of range for io.debezium.time.MicroTimestamp
+            {'type':'string','connect.name':'io.debezium.time.ZonedTimestamp'} | '1970-01-01T00:00:01.000002Z' | timestamptz | 1000002
+            {'type':'array','items':{'type':'string','connect.name':'io.debezium.time.IsoDate'}} | ['1970-01-03Z'] | list<date> | [2]
+            {'type':'boolean','connect.name':'io.debezium.time.Date'} | true | boolean | true
+            {'type':'bytes','connect.name':'org.apache.kafka.connect.data.Decimal','connect.parameters':{'scale':'2'}} | '09' | decimal(38, 2) | 123.45
+            {'type':'record','name':'io.debezium.data.VariableScaleDecimal','fields':[{'name':'scale','type':'int'},{'name':'value','type':'bytes'}]} | {'scale':3,'value':'09'} | string | 12.345
             """)
     void avro(String type, String value, String column, String stored) throws Exception {
         check(table.avro("{'name':'f','type':" + type + "}"), value, column, stored);
@@ -63,6 +74,7 @@ class TypeMappingTest {
             google.type.Date | {'year':1970,'month':1,'day':3} | date | 2
             google.type.Date | {'month':1,'day':3} | date | null +bytes field f: the date has the year 0
             confluent.type.Decimal | {'value':'ew==','scale':2} | string | 1.23
+            VariableScaleDecimal | {'value':'ew==','scale':2} | string | 1.23
             """)
     void protobuf(String type, String value, String column, String stored) throws Exception {
         check(table.register(SchemaType.PROTOBUF, """
@@ -72,6 +84,7 @@ class TypeMappingTest {
                 message M { %s f = 1; }
                 message Choice { oneof either { int64 a = 1; string b = 2; } }
                 enum E { A = 0; }
+                message VariableScaleDecimal { int32 scale = 1; bytes value = 2; }
                 """.formatted(type)), value, column, stored);
     }
 
@@ -97,6 +110,17 @@ class TypeMappingTest {
             {'type':'object','additionalProperties':{'properties':{'Value':{}}}} | {'a':{'Value':1}} | map<string, struct<value: string>> | {a=(1)}
             {'type':'array','items':{'properties':{'a':{'type':'integer'}}}} | [{'a':1},{},null] | list<struct<a: long>> | [(1), (null), null]
             {'$ref':'#'} | {'f':{}} | string | {'f':{}}
+            {'type':'string','format':'date-time'} | '1970-01-01T00:00:01.000+0000' | timestamptz | 1000000
+            {'type':'string','format':'date-time'} | '1970-01-01 00:00:01+00' | timestamptz | 1000000
+            {'type':'string','format':'date-time'} | '1970-01-01 00:00:01 UTC' | timestamptz | 1000000
+            {'type':'string','format':'date-time'} | '1970-01-01 01:00:01 +0100 CET' | timestamptz | 1000000 +bytes
+            {'type':'string','format':'date-time'} | '1970-01-01 00:00:01,5' | timestamptz | 1500000 +bytes
+            {'type':'string','format':'date-time'} | '1970-01-01 00:00:01 CST' | timestamptz | null +bytes field f: the value is not a date and time
+            {'oneOf':[{'type':'null'},{'type':'integer','title':'org.apache.kafka.connect.data.Timestamp'}]} | 5 | timestamptz | 5000
+            {'type':'integer','connect.name':'io.debezium.time.Date'} | 5 | date | 5
+            {'type':'number','title':'org.apache.kafka.connect.data.Decimal','connect.parameters':{'scale':'2','connect.decimal.precision':'9'}} | 0.1 | decimal(9, 2) | 0.10
+            {'type':'number','title':'org.apache.kafka.connect.data.Decimal','connect.parameters':{'scale':'2'}} | 'ew==' | decimal(38, 2) | 1.23
+            {'type':'object','title':'io.debezium.data.VariableScaleDecimal','properties':{'value':{'type':'string'},'scale':{'type':'integer'}}} | {'scale':1,'value':'ew=='} | string | 12.3
             """)
     void json(String type, String value, String column, String stored) throws Exception {
         check(
@@ -163,7 +187,7 @@ class TypeMappingTest {
         assertThat(table.values())
                 .containsExactly(
                         "null",
-                        "null +bytes the value has no schema id, in its first bytes or in a header",
+                        "null +bytes the value has no schema id; to decode plain JSON or Protobuf, set iceberg.default.schema",
                         "null +bytes no such schema",
                         "null +bytes field f: the payload ends early: 2 bytes are needed and 0 remain",
                         "null +bytes field f: its column has the type decimal(2, 0), which cannot hold this decimal(2, 0)");

@@ -12,11 +12,13 @@ import io.flotilla.schemas.model.SchemaFinder;
 import io.flotilla.schemas.model.SchemaId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds schemas for Iceberg tables. A row is final, so "unknown" must be too. Thread-safe. */
@@ -44,7 +46,7 @@ public final class StoredSchemas implements SchemaFinder {
     }
 
     @Override
-    public CompletableFuture<Optional<Schema>> find(String topic, SchemaId id, long sinceNanos) {
+    public CompletableFuture<Optional<Found>> find(String topic, SchemaId id, long sinceNanos) {
         return recent.since(sinceNanos)
                 .thenApplyAsync(
                         state -> {
@@ -55,13 +57,42 @@ public final class StoredSchemas implements SchemaFinder {
                                 throw new IllegalStateException(
                                         "The mirrored schema registry does not have " + Scan.describe(id) + " yet");
                             }
-                            try {
-                                return version.map(found -> parsed.of(state, found));
-                            } catch (RegistryException e) {
-                                throw new CompletionException(new InvalidSchemaException(e.getMessage()));
-                            }
+                            return version.map(found -> parse(state, topic, id, found));
                         },
                         parser);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Found>> latest(String topic, long sinceNanos) {
+        Subject subject = new Subject(Subject.DEFAULT_CONTEXT, topic + "-value");
+        return recent.since(sinceNanos)
+                .thenApplyAsync(
+                        state -> Optional.ofNullable(state.latest(state.resolveAlias(subject), false))
+                                .map(version -> parse(state, topic, new SchemaId.Id(version.id()), version)),
+                        parser);
+    }
+
+    private Found parse(RegistryState state, String topic, SchemaId id, Version version) {
+        try {
+            Schema schema = parsed.of(state, version);
+            Set<Subject> holders = Stream.concat(Stream.of(version), state.withContent(version.content()))
+                    .map(Version::subject)
+                    .collect(Collectors.toSet());
+            Stream<String> byRecordName = schema.names().stream().flatMap(name -> Stream.of(name, topic + "-" + name));
+            boolean foreign = Stream.concat(Stream.of(topic + "-value"), byRecordName)
+                    .flatMap(name -> subjects(state, name))
+                    .noneMatch(holders::contains);
+            return new Found(id, schema, foreign);
+        } catch (RegistryException e) {
+            throw new CompletionException(new InvalidSchemaException(e.getMessage()));
+        }
+    }
+
+    /** Returns the subjects of this name in all contexts, and those that they are aliases for. */
+    private static Stream<Subject> subjects(RegistryState state, String name) {
+        return state.contexts().stream()
+                .map(context -> new Subject(context, name))
+                .flatMap(subject -> Stream.of(subject, state.resolveAlias(subject)));
     }
 
     /** Each context has its own ids, so the one that has the id under the topic's subject comes first. */
@@ -69,9 +100,7 @@ public final class StoredSchemas implements SchemaFinder {
         if (!(id instanceof SchemaId.Id number)) {
             return state.withGuid(((SchemaId.Guid) id).guid()).findFirst();
         }
-        return state.contexts().stream()
-                .map(context -> new Subject(context, topic + "-value"))
-                .flatMap(subject -> Stream.of(subject, state.resolveAlias(subject)))
+        return subjects(state, topic + "-value")
                 .flatMap(subject -> Stream.ofNullable(state.withId(subject, number.id())))
                 .findFirst()
                 .or(() -> state.withId(Subject.DEFAULT_CONTEXT, number.id()).findFirst());

@@ -39,6 +39,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -266,6 +267,17 @@ class SchemaCheckerTest {
         assertThat(isKnown.apply(Integer.MAX_VALUE)).isCompletedWithValue(false);
         nanos += StoredSchemas.MIRROR_WAIT_NANOS;
         assertThat(isKnown.apply(5)).isCompletedWithValue(false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t-value,false", ":.team:t-value,false", "p.B,false", "t-p.B,false", "u-p.B,true", "t-x-value,true"})
+    void aSchemaIsForeignUnlessAStrategyGivesTheTopicItsSubject(String subject, boolean foreign) {
+        register(subject, 9, "PROTOBUF", "syntax = \"proto3\"; package p; message A {} message B {}");
+        StoredSchemas stored = new StoredSchemas(
+                recent, new ParsedSchemas(SchemaLimits.DEFAULT, () -> Integer.MAX_VALUE), clock, pool::add);
+        var found = stored.find("t", new SchemaId.Id(9), clock.nanoTime());
+        run();
+        assertThat(found.thenApply(schema -> schema.orElseThrow().foreign())).isCompletedWithValue(foreign);
     }
 
     @Test

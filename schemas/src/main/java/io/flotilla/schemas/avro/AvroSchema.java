@@ -179,7 +179,7 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
 
     @Override
     public TypedReader typedReader() {
-        return new TypedAvro(root, limits);
+        return new TypedAvro(root, name(), limits);
     }
 
     @Override

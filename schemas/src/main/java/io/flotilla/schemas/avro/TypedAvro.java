@@ -2,6 +2,7 @@ package io.flotilla.schemas.avro;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.schemas.model.ConnectType;
 import io.flotilla.schemas.model.DataType;
 import io.flotilla.schemas.model.DataType.Scalar;
 import io.flotilla.schemas.model.InvalidDataException;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -27,11 +29,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads Avro as typed values. {@link AvroDecoder} checks each payload first, so the mappings trust its lengths and indexes. */
 final class TypedAvro extends TypedReader {
     private final Schema schema;
+    private final @Nullable String name;
     private final SchemaLimits limits;
     private final Mapping<ByteBuffer> root;
 
-    TypedAvro(Schema schema, SchemaLimits limits) {
+    TypedAvro(Schema schema, @Nullable String name, SchemaLimits limits) {
         this.schema = schema;
+        this.name = name;
         this.limits = limits;
         this.root = mapping(schema);
     }
@@ -39,10 +43,25 @@ final class TypedAvro extends TypedReader {
     @Override
     public TypedValue read(ByteBuffer payload) throws InvalidDataException {
         new AvroDecoder(payload, limits, null).read(schema);
-        return convert(root, payload.slice().order(ByteOrder.LITTLE_ENDIAN), true);
+        return convert(root, name, payload.slice().order(ByteOrder.LITTLE_ENDIAN), true);
     }
 
     private Mapping<ByteBuffer> mapping(Schema type) {
+        // Avro's own logical types take precedence.
+        if (type.getLogicalType() != null) {
+            return plain(type);
+        }
+        String connectName = type.getType() == Schema.Type.RECORD ? type.getFullName() : "";
+        return annotated(
+                plain(type),
+                new ConnectType(
+                        Objects.requireNonNullElse(type.getProp(ConnectType.NAME), connectName),
+                        type.getObjectProp(ConnectType.PARAMETERS) instanceof Map<?, ?> parameters
+                                ? parameters
+                                : Map.of()));
+    }
+
+    private Mapping<ByteBuffer> plain(Schema type) {
         Conversion<ByteBuffer> asJson = in -> json(type, in);
         return switch (type.getType()) {
             case NULL -> new Mapping<>(Scalar.NULL, in -> null);

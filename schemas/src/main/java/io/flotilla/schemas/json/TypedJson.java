@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flotilla.schemas.json.Written.Kind;
+import io.flotilla.schemas.model.ConnectType;
 import io.flotilla.schemas.model.DataType;
 import io.flotilla.schemas.model.DataType.Scalar;
 import io.flotilla.schemas.model.InvalidDataException;
+import io.flotilla.schemas.model.Timestamp;
 import io.flotilla.schemas.model.TypedReader;
 import io.flotilla.schemas.model.TypedValue;
 import io.flotilla.schemas.model.TypedValue.Unfit;
@@ -14,8 +16,8 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -46,7 +48,7 @@ final class TypedJson extends TypedReader {
 
     @Override
     public TypedValue read(ByteBuffer payload) throws InvalidDataException {
-        return convert(root, schema.read(payload), true);
+        return convert(root, schema.name(), schema.read(payload), true);
     }
 
     private Mapping<JsonNode> rootMapping(Node node) {
@@ -71,6 +73,35 @@ final class TypedJson extends TypedReader {
         if (kinds.contains(Kind.FRACTION)) {
             kinds.remove(Kind.INTEGER);
         }
+        ConnectType connect = connectType(parts);
+        Mapping<JsonNode> plain = plain(kinds, parts);
+        if (kinds.size() != 1) {
+            return plain;
+        }
+        // The converter declares a decimal as a number, but writes base64 by default.
+        return connect.name().equals(ConnectType.DECIMAL)
+                ? annotated(plain, connect, value -> value.isNumber() ? value.decimalValue() : value.textValue())
+                : annotated(plain, connect);
+    }
+
+    /** Confluent's converter puts the name into the title. A union has no single name. */
+    private static ConnectType connectType(Set<Node> parts) {
+        List<Node> typed = parts.stream()
+                .filter(part -> part.has("type") && !part.get("type").asText().equals("null"))
+                .toList();
+        if (typed.size() != 1) {
+            return new ConnectType("", Map.of());
+        }
+        JsonNode type = typed.get(0).json;
+        Map<String, String> parameters = new LinkedHashMap<>();
+        type.path(ConnectType.PARAMETERS).forEachEntry((key, value) -> parameters.put(key, value.asText()));
+        return new ConnectType(
+                type.path(type.has(ConnectType.NAME) ? ConnectType.NAME : "title")
+                        .asText(),
+                parameters);
+    }
+
+    private Mapping<JsonNode> plain(Set<Kind> kinds, Set<Node> parts) {
         if (kinds.size() != 1) {
             return kinds.isEmpty() && parts.stream().anyMatch(part -> part.has("properties")) ? object(parts) : asText;
         }
@@ -124,8 +155,7 @@ final class TypedJson extends TypedReader {
                 .distinct()
                 .toList();
         return switch (formats.size() == 1 ? formats.get(0) : "") {
-            case "date-time" ->
-                expecting("a date and time with an offset", JsonNode::isTextual, Scalar.TIMESTAMP, this::timestamp);
+            case "date-time" -> expecting("a date and time", JsonNode::isTextual, Scalar.TIMESTAMP, this::timestamp);
             case "date" ->
                 expecting(
                         "a date",
@@ -220,11 +250,12 @@ final class TypedJson extends TypedReader {
     }
 
     private Object timestamp(JsonNode value) {
-        OffsetDateTime time = OffsetDateTime.parse(value.textValue());
-        if (time.getOffset().getTotalSeconds() != 0) {
+        Timestamp time = Timestamp.parse(value.textValue());
+        if (!time.utc()) {
             markInexact();
         }
-        return micros(time.toEpochSecond(), time.getNano());
+        Instant instant = time.instant();
+        return micros(instant.getEpochSecond(), instant.getNano());
     }
 
     /** JSON can spell half of a surrogate pair, which UTF-8 cannot. */

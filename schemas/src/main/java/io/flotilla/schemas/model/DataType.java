@@ -29,6 +29,13 @@ public sealed interface DataType {
         public static final int MAX_PRECISION = 38;
     }
 
+    /**
+     * A {@link TypedValue.Interpreted}: a type that an annotation gives another meaning, such as an integer that is a date.
+     *
+     * @param logical a scalar or a decimal. It differs from the plain type, so a column's type tells which of them it holds
+     */
+    record Annotated(DataType plain, DataType logical) implements DataType {}
+
     /** An {@code Object[]} with one value for each field. */
     record Struct(List<Field> fields) implements DataType {}
 

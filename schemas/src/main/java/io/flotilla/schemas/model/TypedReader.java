@@ -1,12 +1,15 @@
 package io.flotilla.schemas.model;
 
 import io.flotilla.schemas.model.DataType.Scalar;
+import io.flotilla.schemas.model.TypedValue.Interpreted;
 import io.flotilla.schemas.model.TypedValue.Unfit;
 import java.nio.ByteBuffer;
+import java.time.DateTimeException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,12 +49,53 @@ public abstract class TypedReader {
     /** Does not move the payload's position. */
     public abstract TypedValue read(ByteBuffer payload) throws InvalidDataException;
 
-    protected final <S> TypedValue convert(Mapping<S> root, S source, boolean sourceIsExact)
+    /**
+     * Reads a value that has no schema id, and so no message indexes.
+     *
+     * @param message which Protobuf message; null for the first. Other formats ignore it
+     */
+    public TypedValue readPlain(ByteBuffer value, @Nullable String message) throws InvalidDataException {
+        return read(value);
+    }
+
+    protected final <S> TypedValue convert(Mapping<S> root, @Nullable String name, S source, boolean sourceIsExact)
             throws InvalidDataException {
         values = 0;
         exact = sourceIsExact;
         Object value = root.read(source);
-        return new TypedValue(root.type(), value, exact);
+        return new TypedValue(root.type(), name, value, exact, null);
+    }
+
+    /** Adds the meaning of a Connect type, if that fits the plain type. The outermost type stays plain. */
+    protected final <S> Mapping<S> annotated(Mapping<S> plain, ConnectType connect) {
+        return annotated(plain, connect, source -> null);
+    }
+
+    /** The same, where {@code original} returns a more precise value than the plain mapping, or else null. */
+    protected final <S> Mapping<S> annotated(Mapping<S> plain, ConnectType connect, Conversion<S> original) {
+        ConnectType.Meaning meaning = enclosingTypes.isEmpty() ? null : connect.meaning(plain.type());
+        if (meaning == null) {
+            return plain;
+        }
+        Unfit unfit = new Unfit("the value is malformed or out of range for " + connect.name());
+        return new Mapping<>(new DataType.Annotated(plain.type(), meaning.type()), source -> {
+            Object value = plain.read(source);
+            if (value == null) {
+                return null;
+            }
+            Object input = Objects.requireNonNullElse(original.apply(source), value);
+            if (input instanceof Unfit) {
+                return input;
+            }
+            try {
+                Object logical = meaning.conversion().apply(input);
+                return logical instanceof Timestamp time
+                        ? new Interpreted(value, time.micros(), time.isExactInMicros())
+                        : new Interpreted(value, logical, true);
+            } catch (DateTimeException | ArithmeticException | IllegalArgumentException e) {
+                return new Interpreted(value, unfit, true);
+            }
+        });
     }
 
     /**

@@ -36,6 +36,7 @@ public final class ProtobufSchema implements Schema {
     private final String textToStore;
     private final PayloadTypes types;
     private final JsonEncoder json;
+    private final boolean sentEntries;
     private final boolean needsFormat5;
 
     private ProtobufSchema(FileDescriptor file, boolean sentEntries, boolean needsFormat5, SchemaLimits limits) {
@@ -45,6 +46,7 @@ public final class ProtobufSchema implements Schema {
         this.textToStore = sentEntries ? ProtoPrinter.printWithEntries(file, limits.maxTextChars()) : text;
         this.types = new PayloadTypes(file);
         this.json = new JsonEncoder(types, limits);
+        this.sentEntries = sentEntries;
         this.needsFormat5 = needsFormat5;
     }
 
@@ -132,17 +134,25 @@ public final class ProtobufSchema implements Schema {
     /** Also decodes a first message without indexes, as KafkaJS's client writes it. {@link #validate} refuses that: most readers fail on it. */
     @Override
     public String decode(ByteBuffer payload) throws InvalidDataException {
-        return print(read(payload).message());
+        return print(toMessage(read(payload)));
     }
 
     String print(Message message) throws InvalidDataException {
         return JsonDecoder.print(message, types, limits);
     }
 
-    /** A payload's message, and {@link PayloadCheck.Result#asDeclared}. */
-    record Parsed(Message message, boolean asDeclared) {}
+    /**
+     * A valid message's bytes and type.
+     *
+     * @param otherType a second type that its indexes can mean, and that the bytes fit equally well
+     */
+    record Checked(
+            Descriptor type,
+            ByteBuffer bytes,
+            PayloadCheck.Result result,
+            @Nullable Descriptor otherType) {}
 
-    Parsed read(ByteBuffer payload) throws InvalidDataException {
+    Checked read(ByteBuffer payload) throws InvalidDataException {
         try {
             MessageIndexes.read(CodedInputStream.newInstance(payload.duplicate()), file);
         } catch (InvalidDataException noIndexes) {
@@ -150,32 +160,26 @@ public final class ProtobufSchema implements Schema {
                 throw noIndexes;
             }
             try {
-                return decodeIndexed(ByteBuffer.allocate(1 + payload.remaining())
-                        .put((byte) 0)
-                        .put(payload.duplicate())
-                        .flip());
+                return check(message(null), payload);
             } catch (InvalidDataException e) {
                 throw noIndexes;
             }
         }
-        return decodeIndexed(payload);
+        return check(payload);
     }
 
-    private Parsed decodeIndexed(ByteBuffer payload) throws InvalidDataException {
-        PayloadCheck.Result checked = check(payload);
-        if (checked.weight() > limits.maxDecodedChars()) {
+    Message toMessage(Checked checked) throws InvalidDataException {
+        if (checked.result().weight() > limits.maxDecodedChars()) {
             throw new InvalidDataException(
                     "the payload has too many values to decode within " + limits.maxDecodedChars() + " characters");
         }
-        CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
+        CodedInputStream in = CodedInputStream.newInstance(checked.bytes().duplicate());
         in.setRecursionLimit(limits.maxDepth());
-        Descriptor type = MessageIndexes.read(in, file);
+        Descriptor type = checked.type();
         try {
-            return new Parsed(
-                    DynamicMessage.newBuilder(type)
-                            .mergeFrom(in, types.extensions)
-                            .buildPartial(),
-                    checked.asDeclared());
+            return DynamicMessage.newBuilder(type)
+                    .mergeFrom(in, types.extensions)
+                    .buildPartial();
         } catch (IOException e) {
             throw new InvalidDataException("message " + type.getFullName() + ": " + Mistake.reason(e));
         }
@@ -191,9 +195,38 @@ public final class ProtobufSchema implements Schema {
         check(payload);
     }
 
-    private PayloadCheck.Result check(ByteBuffer payload) throws InvalidDataException {
+    private Checked check(ByteBuffer payload) throws InvalidDataException {
         CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
-        return PayloadCheck.check(in, MessageIndexes.read(in, file), types, limits.maxDepth());
+        List<Descriptor> candidates = MessageIndexes.read(in, file);
+        ByteBuffer bytes = payload.slice().position(in.getTotalBytesRead());
+        // All clients count the map entries that a schema spells out.
+        return candidates.size() == 1 || sentEntries
+                ? check(candidates.get(0), bytes)
+                : betterFit(candidates.get(0), candidates.get(1), bytes);
+    }
+
+    Checked check(Descriptor type, ByteBuffer bytes) throws InvalidDataException {
+        CodedInputStream in = CodedInputStream.newInstance(bytes.duplicate());
+        return new Checked(type, bytes, PayloadCheck.check(in, type, types, limits.maxDepth()), null);
+    }
+
+    private Checked betterFit(Descriptor usualType, Descriptor otherType, ByteBuffer bytes)
+            throws InvalidDataException {
+        Checked other;
+        try {
+            other = check(otherType, bytes);
+        } catch (InvalidDataException notTheOtherType) {
+            return check(usualType, bytes);
+        }
+        try {
+            Checked usual = check(usualType, bytes);
+            if (usual.result().asDeclared() == other.result().asDeclared()) {
+                return new Checked(usualType, bytes, usual.result(), otherType);
+            }
+            return usual.result().asDeclared() ? usual : other;
+        } catch (InvalidDataException notTheUsualType) {
+            return other;
+        }
     }
 
     @Override
@@ -210,7 +243,7 @@ public final class ProtobufSchema implements Schema {
             throw new UncheckedIOException(e);
         }
         byte[] payload = bytes.toByteArray();
-        check(ByteBuffer.wrap(payload));
+        check(type, ByteBuffer.wrap(payload).position(payload.length - parsed.getSerializedSize()));
         return payload;
     }
 
@@ -231,15 +264,13 @@ public final class ProtobufSchema implements Schema {
     private List<Descriptor> messages() {
         List<Descriptor> all = new ArrayList<>(file.getMessageTypes());
         for (int i = 0; i < all.size(); i++) {
-            all.get(i).getNestedTypes().stream()
-                    .filter(nested -> !nested.getOptions().getMapEntry())
-                    .forEach(all::add);
+            all.addAll(MessageIndexes.declaredIn(all.get(i)));
         }
         return all;
     }
 
     /** Finds a message of this file by its full name, or by its name within the package. */
-    private Descriptor message(@Nullable String name) throws InvalidDataException {
+    Descriptor message(@Nullable String name) throws InvalidDataException {
         List<Descriptor> all = messages();
         for (Descriptor type : all) {
             String full = type.getFullName();

@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.flotilla.schemas.model.ConnectType;
 import io.flotilla.schemas.model.DataType;
 import io.flotilla.schemas.model.DataType.Scalar;
 import io.flotilla.schemas.model.InvalidDataException;
@@ -31,6 +32,7 @@ final class TypedProtobuf extends TypedReader {
 
     private final ProtobufSchema schema;
     private final Map<Descriptor, Mapping<Message>> roots = new HashMap<>();
+    private final Map<@Nullable String, Descriptor> byName = new HashMap<>();
 
     TypedProtobuf(ProtobufSchema schema) {
         this.schema = schema;
@@ -38,10 +40,29 @@ final class TypedProtobuf extends TypedReader {
 
     @Override
     public TypedValue read(ByteBuffer payload) throws InvalidDataException {
-        ProtobufSchema.Parsed parsed = schema.read(payload);
-        Message message = parsed.message();
-        return convert(
-                roots.computeIfAbsent(message.getDescriptorForType(), this::message), message, parsed.asDeclared());
+        return toValue(schema.read(payload));
+    }
+
+    @Override
+    public TypedValue readPlain(ByteBuffer value, @Nullable String message) throws InvalidDataException {
+        Descriptor type = byName.get(message);
+        if (type == null) {
+            type = schema.message(message);
+            byName.put(message, type);
+        }
+        return toValue(schema.check(type, value));
+    }
+
+    private TypedValue toValue(ProtobufSchema.Checked checked) throws InvalidDataException {
+        Descriptor type = checked.type();
+        TypedValue value = convert(
+                roots.computeIfAbsent(type, this::message),
+                type.getFullName(),
+                schema.toMessage(checked),
+                checked.result().asDeclared());
+        return checked.otherType() == null
+                ? value
+                : value.orType(checked.otherType().getFullName());
     }
 
     /** A schema can define its own message under a well-known name, so the fields must match too. */
@@ -62,7 +83,11 @@ final class TypedProtobuf extends TypedReader {
                     fields.size() == 1 && !fields.get(0).isRepeated() && !PayloadTypes.holdsMessages(fields.get(0));
             return isWrapper ? field(fields.get(0)) : new Mapping<>(Scalar.STRING, this::json);
         }
-        return nested(type, fields.size(), () -> fields(fields), this::json);
+        Mapping<Message> plain = nested(type, fields.size(), () -> fields(fields), this::json);
+        // A converter keeps only the last part of a struct's Connect name.
+        return type.getName().equals("VariableScaleDecimal") && hasFields(type, "INT32 BYTES")
+                ? annotated(plain, new ConnectType(ConnectType.VARIABLE_DECIMAL, Map.of()))
+                : plain;
     }
 
     private Mapping<Message> fields(List<FieldDescriptor> fields) {
