@@ -40,6 +40,25 @@
         </table></div>
         @template.ui.pager(visit = visit, paging = paging)
       </section>
+      @if(!backup.undoable().isEmpty())
+        <section class="card">
+          <header><h2>Deletions that you can undo</h2></header>
+          <div class="table"><table>
+            <thead><tr><th>Topic</th><th>Cause</th><th>Until</th><th class="wide-only">Partly until</th></tr></thead>
+            <tbody>
+            @for(var deletion : backup.undoable())
+              <tr>
+                <td class="wrap">${deletion.topic()}</td>
+                <td>${deletion.cause()}</td>
+                <td>${Formats.time(deletion.untilMs())}</td>
+                <td class="wide-only">${Formats.time(deletion.lastUntilMs())}</td>
+              </tr>
+            @endfor
+            </tbody>
+          </table></div>
+        </section>
+        <p class="muted"><code>flotilla topic restore TOPIC --as NAME --with-deleted</code> brings the records back in a new topic.</p>
+      @endif
       <p class="muted">Set <code>backup.enable=true</code> on a topic to save its records. <code>flotilla backup verify</code> reads and checks the store.</p>
     @endif
   </div>

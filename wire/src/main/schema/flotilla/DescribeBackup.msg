@@ -29,3 +29,8 @@ response
     kind           string          # a finding of the health check, such as BACKUP_LOST
     partition      string          # such as orders-0; empty if it concerns no partition
     message        string
+  undoable         []Deletion tag 20  # of the partitions that it leads; the metadata leader adds deleted topics
+    topic          string
+    cause          string          # in words
+    untilMs        int64           # when the store gives up the first of the records
+    lastUntilMs    int64           # and the last

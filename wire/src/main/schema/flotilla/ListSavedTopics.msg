@@ -3,6 +3,7 @@ api 32070 ListSavedTopics versions 0 flexible 0+
 request
   cursor           string          # empty for the first page
   withDeleted      bool  tag 0     # also deleted topics in their waiting time
+  forRescue        bool  tag 20    # the sources of RescueTopic instead, which include live topics and ended backups
 response
   errorCode        int16
   errorMessage     string? = null
@@ -14,7 +15,7 @@ response
     savedMs        int64           # when its settings were last saved
     backupId       uuid  tag 0     # zero if its cluster saved only tiered topics
     deletedMs      int64 tag 1     # 0 unless it was deleted, and for a moment after
-    own            bool  tag 2     # this cluster deleted it
+    own            bool  tag 2     # this cluster has it, or deleted it
   problems         []string        # saved topics that cannot be read
   clusters         []Cluster tag 0 # the other clusters that have saved their state
     clusterId      string

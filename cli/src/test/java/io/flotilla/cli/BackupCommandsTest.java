@@ -71,6 +71,13 @@ class BackupCommandsTest extends CommandFixture {
         assertThat(out()).containsPattern("state +failing").contains("does not exist");
         Files.move(dir.resolve("away"), store);
         awaitCaughtUp();
+
+        // The default delay covers only topics that ask for a backup.
+        output("topic delete history");
+        output("topic alter state -c backup.enable=false");
+        Await.until("the mistake shows", () -> output("backup status").contains("backup switched off"));
+        assertThat(page()).contains("backup switched off").doesNotContain("topic deleted");
+        assertThat(output("topic restore state --as rescued --with-deleted")).contains("as rescued");
     }
 
     private void verifyNamesEachBrokenObject(Path store) throws IOException {

@@ -70,7 +70,7 @@ class LogBackupTest extends TransactionalLog {
         try (LogBuilder log = target.directory
                 .logs()
                 .build(ID, Snapshots.restored(new byte[] {42}, copy), target.config, target.now)) {
-            RestoredHistory history = new RestoredHistory(log);
+            RestoredHistory history = new RestoredHistory(log, false);
             for (Piece piece = scan.next(3); piece != null; piece = scan.next(3)) {
                 history.add(piece);
             }

@@ -104,6 +104,10 @@ class BackupTest {
     @Test
     void aLeaderThatIsCutOffDeletesNoObjects() {
         BackupCluster backup = filled(Variant.RIGHT);
+        backup.cluster.call(
+                1,
+                ConfigRequests.allBrokers(Map.of("remote.storage.delete.delay.ms", "0")),
+                IncrementalAlterConfigsResponse.class);
         List<String> before = backup.objectKeys();
         int leader = backup.tier.leader();
         Replica replica = backup.tier.replica(leader);
@@ -161,6 +165,8 @@ class BackupTest {
         leader.loop().execute(() -> leader.retention().deleteBelow(start, Long.MAX_VALUE / 2, result -> {}));
         backup.cluster.run(1_000);
         assertThat(backup.saved().startOffset()).isEqualTo(start);
+        assertThat(backup.objectKeys()).isEqualTo(before);
+        backup.cluster.run(2_000);
         assertThat(backup.objectKeys()).isEqualTo(before.subList(1, before.size()));
     }
 

@@ -83,6 +83,7 @@ import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
+import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreSchemasRequest;
 import io.flotilla.wire.message.RestoreTopicRequest;
@@ -709,6 +710,15 @@ final class RequiredRights {
                         (topic, version) ->
                                 RestoreTopicRequest.builder().name(topic.name()).build(),
                         cluster(ALTER)),
+                row(
+                        "RescueTopic",
+                        (topic, version) -> RescueTopicRequest.builder()
+                                .name(topic.name())
+                                .newName(topic.name())
+                                .build(),
+                        cluster(ALTER),
+                        topic(READ),
+                        topic(CREATE)),
                 row(
                         "RestoreCluster",
                         (topic, version) -> RestoreClusterRequest.builder().build(),

@@ -8,6 +8,7 @@ import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.sim.oracles.TierOracle;
+import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.Variant;
@@ -18,6 +19,7 @@ import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -168,6 +170,10 @@ class TieredStorageTest {
     @Test
     void uploadsGoOnAfterRetentionHasTakenEveryObjectEvenIfTheStoreRefusesDeletions() {
         TierCluster tier = new TierCluster(3, Variant.RIGHT);
+        tier.cluster.call(
+                1,
+                ConfigRequests.allBrokers(Map.of("remote.storage.delete.delay.ms", "0")),
+                IncrementalAlterConfigsResponse.class);
         tier.writeHistory();
         tier.allowDeletion();
         tier.store.refuseDeletes();

@@ -5,14 +5,17 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.clusterbackup.StateAudit.SavedFolder;
 import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedTopic;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -155,12 +158,17 @@ final class MetadataBackups {
     private CompletableFuture<Void> saveTopic(
             String clusterId, UUID id, Revision revision, Optional<SavedTopic> topic) {
         long nowMs = context.nowMs();
+        MetadataImage image = context.image();
+        boolean keepsRecords = image.features().allows(FormatGate.UNDO_LISTS)
+                && context.layers().apply(image).value(UploadProperties.DELETE_DELAY_MS) > 0;
         // Equal to no topic: a call that fails may have taken effect.
         topics.put(id, Optional.of(SavedTopic.builder().build()));
         return context.call(store -> {
                     Backups backups = new Backups(store);
                     if (topic.isPresent()) {
-                        backups.saveTopic(clusterId, id, revision, stamped(topic.get(), nowMs, 0));
+                        backups.saveTopic(clusterId, id, revision, stamped(topic.get(), nowMs, 0, false));
+                    } else if (keepsRecords) {
+                        markStopped(backups, clusterId, id, revision);
                     } else {
                         backups.forgetTopic(clusterId, id, revision);
                     }
@@ -169,7 +177,19 @@ final class MetadataBackups {
                 .thenAccept(stored -> topics.put(id, stored));
     }
 
-    static SavedTopic stamped(SavedTopic topic, long savedMs, long deletedMs) {
+    /** A rescue still needs the topic's name and partitions. */
+    private static void markStopped(Backups backups, String clusterId, UUID id, Revision revision) throws IOException {
+        try {
+            SavedTopic last = backups.topic(clusterId, id).orElse(null);
+            if (last != null) {
+                backups.saveTopic(clusterId, id, revision, stamped(last, last.savedMs(), 0, true));
+            }
+        } catch (CorruptObjectException e) {
+            backups.forgetTopic(clusterId, id, revision);
+        }
+    }
+
+    static SavedTopic stamped(SavedTopic topic, long savedMs, long deletedMs, boolean stopped) {
         return new SavedTopic(
                 topic.name(),
                 topic.partitions(),
@@ -180,7 +200,8 @@ final class MetadataBackups {
                 savedMs,
                 topic.backupId(),
                 deletedMs,
-                topic.cleanupPolicy());
+                topic.cleanupPolicy(),
+                stopped);
     }
 
     private static SavedTopic describe(TopicInfo topic, MetadataImage image, ConfigLayers layers) {

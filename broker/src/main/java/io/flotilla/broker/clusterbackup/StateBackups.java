@@ -15,6 +15,7 @@ import io.flotilla.broker.tier.BackupAlert;
 import io.flotilla.broker.tier.TierSettings;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.broker.tier.undo.Undoable;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;
@@ -36,6 +37,7 @@ public final class StateBackups {
     private final BackupContext context;
     private final MetadataBackups metadata;
     private final OffsetBackups offsets;
+    private final KeptTopics kept;
     private final StateAudit audit;
     private final List<PeriodicTask> tasks;
 
@@ -51,6 +53,7 @@ public final class StateBackups {
         this.context = context;
         this.metadata = new MetadataBackups(context);
         this.offsets = new OffsetBackups(context, replicas, groups, brokers);
+        this.kept = new KeptTopics(context);
         TierSettings settings = context.tier().settings();
         this.audit = new StateAudit(context, () -> Stream.concat(metadata.folders(), offsets.folders())
                 .toList());
@@ -61,7 +64,7 @@ public final class StateBackups {
                         Math.min(settings.pollMs(), settings.backupIntervalMs()),
                         "save the offsets of groups to",
                         offsets::poll),
-                task(settings.pollMs(), "mark a deleted topic in", new KeptTopics(context)::poll),
+                task(settings.pollMs(), "mark a deleted topic in", kept::poll),
                 task(
                         settings.sweepIntervalMs(),
                         "delete an undeleted topic's old objects from",
@@ -95,6 +98,11 @@ public final class StateBackups {
                 .or(() -> lagMs > context.tier().settings().maxLagMs()
                         ? Optional.of(BackupAlert.behind("", lagMs))
                         : Optional.empty());
+    }
+
+    /** The deleted topics in their waiting time, if this broker leads the metadata. Call it on the metadata loop. */
+    public List<Undoable> undoable() {
+        return kept.undoable();
     }
 
     /** Unlike {@link #behindMs}, this covers every change that the broker knew before the call. */

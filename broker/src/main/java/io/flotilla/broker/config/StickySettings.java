@@ -40,6 +40,10 @@ public final class StickySettings {
     /** Whether this stored setting of a topic or of brokers survives. One at its built-in default guards nothing. */
     public static boolean sticks(String name, String value) {
         Property<?> property = BY_NAME.get(name);
+        if (name.equals(UploadProperties.DELETE_DELAY_MS.name())) {
+            // Setting even the default extends the delay to tiered topics.
+            return true;
+        }
         try {
             return property != null && !Objects.equals(property.parse(value), property.defaultValue());
         } catch (IllegalArgumentException ofAnotherRelease) {

@@ -4,8 +4,8 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.RemoteStorageProperties;
+import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
-import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.Refusal;
@@ -40,7 +40,7 @@ final class TopicDeletion {
     private final MetadataState state;
     private final boolean enabled;
     private final boolean hasObjectStore;
-    private final boolean keepsObjects;
+    private final ConfigLayers layers;
     private final Permissions permissions;
     private final boolean mayDeleteAll;
     private final List<MachineRecord> records = new ArrayList<>();
@@ -51,8 +51,7 @@ final class TopicDeletion {
         this.mayDeleteAll = permissions.hasOnCluster(Operation.DELETE);
         this.state = state;
         this.hasObjectStore = config.get(RemoteStorageProperties.ENABLE);
-        this.keepsObjects = state.features.allows(FormatGate.DELAYED_OBJECT_DELETION)
-                && layers.value(UploadProperties.DELETE_DELAY_MS) > 0;
+        this.layers = layers;
         this.enabled = config.get(BrokerProperties.DELETE_TOPICS);
     }
 
@@ -96,7 +95,7 @@ final class TopicDeletion {
             records.add(RecordType.encode(new ClusterTopicRemovalRecord(topic.id())));
             if (mayHaveObjects(topic)) {
                 records.add(RecordType.encode(
-                        new ClusterRemoteDeletionRecord(topic.id(), false, keepsObjects, Message.ZERO_UUID)));
+                        new ClusterRemoteDeletionRecord(topic.id(), false, keepsObjects(topic), Message.ZERO_UUID)));
             }
             return result.build();
         } catch (Refusal refusal) {
@@ -104,6 +103,11 @@ final class TopicDeletion {
                     .errorMessage(refusal.getMessage())
                     .build();
         }
+    }
+
+    private boolean keepsObjects(TopicInfo topic) {
+        Tiering tiering = Tiering.of(topic.configs(), layers);
+        return state.features.allows(FormatGate.DELAYED_OBJECT_DELETION) && tiering.delaysDeletion(tiering.enabled());
     }
 
     /** A topic that is not tiered now may have been a moment ago. */

@@ -14,6 +14,7 @@ import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.undo.Loans;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.wire.format.FormatGate;
@@ -88,8 +89,9 @@ public final class TopicRestore {
     private SavedTopic readTopic(ObjectStore objects) throws IOException {
         return new Backups(objects)
                 .topic(request.clusterId(), request.topicId())
-                .filter(saved ->
-                        saved.name().equals(request.name()) && isOffered(image, request.clusterId(), request.topicId()))
+                .filter(saved -> !saved.stopped()
+                        && saved.name().equals(request.name())
+                        && isOffered(image, request.clusterId(), request.topicId()))
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.INVALID_REQUEST,
                         "The object store has no topic '%s' of cluster %s in %s"
@@ -146,15 +148,18 @@ public final class TopicRestore {
 
     private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic) {
         ClusterRestoreRecord restore = new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions());
-        return create(topic, restore, true)
+        return create(controller, topic, restore, true)
                 .thenCompose(valid -> Futures.gather(
                         numbers(restore), partition -> store.run(objects -> adopt(objects, newId, partition))))
-                .thenCompose(
-                        partitions -> create(topic, restore, request.dryRun()).thenApply(created -> partitions));
+                .thenCompose(partitions ->
+                        create(controller, topic, restore, request.dryRun()).thenApply(created -> partitions));
     }
 
-    private CompletableFuture<Void> create(
-            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
+    static CompletableFuture<Void> create(
+            MetadataLeader controller,
+            CreateTopicsRequest.Topic topic,
+            ClusterRestoreRecord restore,
+            boolean validateOnly) {
         return controller
                 .run(machine -> machine.restoreTopic(topic, restore, validateOnly))
                 .thenAccept(result -> {
@@ -175,7 +180,12 @@ public final class TopicRestore {
                             + ", and the cluster is at " + image.features().formatVersion());
         }
         if (!request.dryRun()) {
-            points.saveBase(new Origin(image.clusterId(), newId, partition), base);
+            Origin target = new Origin(image.clusterId(), newId, partition);
+            points.saveBase(target, base);
+            if (image.isKept(request.topicId()) && image.features().allows(FormatGate.UNDO_LISTS)) {
+                // Until the heir exists, the waiting time protects the objects, so the loan needs no time of its own.
+                new Loans(objects, image, 0).inherit(source, target, base);
+            }
         }
         return summary(base);
     }

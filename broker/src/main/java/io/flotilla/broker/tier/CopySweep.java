@@ -21,14 +21,16 @@ import java.util.concurrent.CompletableFuture;
  */
 final class CopySweep implements Job {
     private final Leadership leader;
+    private final UndoWindow undo;
     private final ReplicaView replica;
     private final PartitionCopy copy;
     private final ManifestBackup manifest;
     private final TierServices services;
     private long dueMs;
 
-    CopySweep(Leadership leader, PartitionCopy copy, ManifestBackup manifest, TierServices services) {
+    CopySweep(Leadership leader, UndoWindow undo, PartitionCopy copy, ManifestBackup manifest, TierServices services) {
         this.leader = leader;
+        this.undo = undo;
         this.replica = leader.replica();
         this.copy = copy;
         this.manifest = manifest;
@@ -50,7 +52,7 @@ final class CopySweep implements Job {
     public boolean isDue() {
         boolean isTime = services.elapsedMs() >= dueMs;
         if (!copy.isLoaded()) {
-            return isTime && copy.mode() != BackupMode.COPIED;
+            return (isTime || copy.hasGarbage) && copy.mode() != BackupMode.COPIED;
         }
         return copy.isInStore() && (isTime || copy.hasGarbage || isUnwanted());
     }
@@ -100,12 +102,16 @@ final class CopySweep implements Job {
         }
         List<String> garbage = unnamed.stream()
                 .filter(key -> mayDelete(key, listed.supersededTerm()))
-                .limit(ObjectStore.MAX_KEYS)
                 .toList();
-        return services.store().delete(replica.loop(), garbage).thenAccept(count -> {
-            copy.hasGarbage = count == ObjectStore.MAX_KEYS;
-            dueMs = services.elapsedMs() + services.settings().sweepIntervalMs();
-        });
+        return undo.unneeded(garbage)
+                .thenCompose(keys -> services.store()
+                        .delete(
+                                replica.loop(),
+                                keys.stream().limit(ObjectStore.MAX_KEYS).toList()))
+                .thenAccept(count -> {
+                    copy.hasGarbage = count == ObjectStore.MAX_KEYS;
+                    dueMs = services.elapsedMs() + services.settings().sweepIntervalMs();
+                });
     }
 
     private boolean mayDelete(String key, int supersededTerm) {

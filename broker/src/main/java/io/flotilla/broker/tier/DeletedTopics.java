@@ -4,9 +4,12 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -17,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the objects of deleted topics, which have no leader left to do it. The cluster metadata lists such a topic until the metadata
- * leader has found its prefix empty twice, a sweep interval apart: an upload may have been under way at the deletion. Runs on the metadata
- * loop.
+ * leader has found its prefix empty twice, a sweep interval apart: an upload may have been under way at the deletion. Objects that a
+ * restored topic has borrowed stay, and keep the topic listed. Runs on the metadata loop.
  */
 public final class DeletedTopics {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
@@ -74,18 +77,35 @@ public final class DeletedTopics {
 
     private CompletableFuture<?> deletePage(UUID topic) {
         StoreCalls store = services.store();
-        return store.list(loop, Origin.topicPrefix(clusterId, topic), "")
-                .thenCompose(page -> store.delete(
-                        loop,
-                        page.objects().stream().map(ObjectStore.Listed::key).toList()))
-                .thenCompose(deleted -> deleted == 0 ? emptied(topic) : CompletableFuture.completedFuture(null));
+        return store.run(loop, objects -> nextPage(objects, topic))
+                .thenCompose(page -> page.keys().isEmpty()
+                        ? passed(topic, page.hasLoans())
+                        : store.delete(loop, page.keys()).thenAccept(count -> {}));
     }
 
-    private CompletableFuture<Void> emptied(UUID topic) {
+    private record Deletable(List<String> keys, boolean hasLoans) {}
+
+    private Deletable nextPage(ObjectStore store, UUID topic) throws IOException {
+        Set<String> lent = services.loans(store).lentKeys(topic);
+        String after = "";
+        while (true) {
+            ObjectStore.Page page = store.list(Origin.topicPrefix(clusterId, topic), after);
+            List<String> keys = page.objects().stream()
+                    .map(ObjectStore.Listed::key)
+                    .filter(key -> !lent.contains(key))
+                    .toList();
+            if (!keys.isEmpty() || !page.hasMore()) {
+                return new Deletable(keys, !lent.isEmpty());
+            }
+            after = page.lastKey();
+        }
+    }
+
+    private CompletableFuture<Void> passed(UUID topic, boolean hasLoans) {
         boolean isSecondPass = secondPassMs.containsKey(topic);
         // Also after the second pass: if the record does not commit, a third one follows.
         secondPassMs.put(topic, services.elapsedMs() + services.settings().sweepIntervalMs());
-        return isSecondPass ? finish.apply(topic) : CompletableFuture.completedFuture(null);
+        return isSecondPass && !hasLoans ? finish.apply(topic) : CompletableFuture.completedFuture(null);
     }
 
     private long delayAfter(@Nullable Throwable failure) {

@@ -1,24 +1,30 @@
 package io.flotilla.broker.tier;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.RemoteObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes the objects that a partition no longer needs. The log start moves first, then the objects go, and only then does the manifest
- * forget them, so the next leader finishes what this one leaves.
+ * Deletes the objects that a partition no longer needs. The log start moves first, then the objects go or enter the undo list,
+ * and only then does the manifest forget them, so the next leader finishes what this one leaves.
  */
 final class Expiry implements Job {
     private final Leadership leader;
+    private final UndoWindow undo;
+    private final ManifestBackup backup;
     private final ReplicaView replica;
     private final StoreCalls store;
 
-    Expiry(Leadership leader, StoreCalls store) {
+    Expiry(Leadership leader, UndoWindow undo, ManifestBackup backup, StoreCalls store) {
         this.leader = leader;
+        this.undo = undo;
+        this.backup = backup;
         this.replica = leader.replica();
         this.store = store;
     }
@@ -46,11 +52,20 @@ final class Expiry implements Job {
     public CompletableFuture<?> run() {
         List<RemoteObject> expired = firstPage(leader.log().tiering().expiredObjects());
         if (expired.isEmpty()) {
-            return discard();
+            return undo.keepDiscarded().thenCompose(nothing -> discard());
         }
         ManifestChange deleted =
                 new ManifestChange.Deleted(expired.get(expired.size() - 1).endOffset());
-        return delete(expired).thenCompose(count -> leader.commit(deleted));
+        // A restore fails if the saved manifest names deleted objects. But a full store, which refuses the save, needs
+        // the deletion.
+        CompletableFuture<?> saved = backup.isDue() ? backup.run() : CompletableFuture.completedFuture(null);
+        return saved.handle(
+                        (result, failure) -> failure == null || Futures.cause(failure) instanceof ObjectStoreException
+                                ? undo.keepExpired()
+                                : CompletableFuture.<Void>failedFuture(failure))
+                .thenCompose(kept -> kept)
+                .thenCompose(nothing -> delete(expired))
+                .thenCompose(count -> leader.commit(deleted));
     }
 
     /**
@@ -69,11 +84,10 @@ final class Expiry implements Job {
 
     /** A restored partition only borrows the objects of its origin. */
     private CompletableFuture<Integer> delete(List<RemoteObject> objects) {
-        return store.delete(
-                replica.loop(),
-                objects.stream()
+        return undo.unneeded(objects.stream()
                         .filter(object -> object.origin().equals(leader.origin()))
                         .map(RemoteObject::key)
-                        .toList());
+                        .toList())
+                .thenCompose(keys -> store.delete(replica.loop(), keys));
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ManifestBackup implements Job {
     private final Leadership leader;
+    private final UndoWindow undo;
     private final TierServices services;
 
     // As last saved in this term; -1 before that.
@@ -19,8 +20,9 @@ final class ManifestBackup implements Job {
 
     private long dueMs;
 
-    ManifestBackup(Leadership leader, TierServices services) {
+    ManifestBackup(Leadership leader, UndoWindow undo, TierServices services) {
         this.leader = leader;
+        this.undo = undo;
         this.services = services;
     }
 
@@ -43,14 +45,14 @@ final class ManifestBackup implements Job {
         SavedPartition partition =
                 new SavedPartition(leader.log().logStartOffset(), leader.log().manifest());
         Revision revision = new Revision(leader.term(), leader.log().committedIndex());
-        return services.store()
-                .run(leader.replica().loop(), store -> {
+        return undo.keepExpired()
+                .thenCompose(nothing -> services.store().run(leader.replica().loop(), store -> {
                     leader.requireCurrent();
                     if (!new Backups(store).savePartition(leader.origin(), revision, partition)) {
                         throw new IllegalStateException(Backups.describeNewer(Backups.manifestFolder(leader.origin())));
                     }
                     return partition;
-                })
+                }))
                 .thenAccept(this::saved);
     }
 

@@ -27,6 +27,7 @@ final class PartitionCopy {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionCopy.class);
 
     private final Leadership leader;
+    private final UndoWindow undo;
     private final StoreCalls store;
     private final IntSupplier formatVersion;
 
@@ -48,8 +49,9 @@ final class PartitionCopy {
     /** The store has lost the saved generation's list. */
     boolean isListLost;
 
-    PartitionCopy(Leadership leader, StoreCalls store, IntSupplier formatVersion) {
+    PartitionCopy(Leadership leader, UndoWindow undo, StoreCalls store, IntSupplier formatVersion) {
         this.leader = leader;
+        this.undo = undo;
         this.store = store;
         this.formatVersion = formatVersion;
     }
@@ -116,7 +118,8 @@ final class PartitionCopy {
                     new Generations(objects, leader.origin()).saveSuperseded(old);
                     return old;
                 })
-                .thenCompose(kept -> save(Generation.EMPTY, SavedGeneration.NEVER))
+                .thenCompose(
+                        kept -> replace(new SavedGeneration(leader.term(), SavedGeneration.NEVER, Generation.EMPTY)))
                 .thenRun(() -> LOG.warn(
                         "{}: starting a new backup, because the old one has records that the log has lost."
                                 + " `flotilla topic restore --before-recovery` reads the old one until you delete {} in the object store",
@@ -134,6 +137,11 @@ final class PartitionCopy {
     /** Makes a generation the one that a restore takes. */
     CompletableFuture<Void> save(Generation generation, long savedMs) {
         SavedGeneration next = new SavedGeneration(leader.term(), savedMs, generation);
+        return undo.keepReplaced(saved.generation(), next).thenCompose(nothing -> replace(next));
+    }
+
+    private CompletableFuture<Void> replace(SavedGeneration next) {
+        Generation generation = next.generation();
         long number = ++saves;
         return call(objects -> {
                     new Generations(objects, leader.origin()).save(next, number);

@@ -59,13 +59,15 @@ public final class StoreCalls {
         return run(loop, objects -> objects.list(prefix, after));
     }
 
-    /** Deletes up to {@link ObjectStore#MAX_KEYS} objects, and returns their number. */
+    /** Deletes objects, and returns their number. */
     public CompletableFuture<Integer> delete(EventLoop loop, List<String> keys) {
         if (keys.isEmpty()) {
             return CompletableFuture.completedFuture(0);
         }
         return run(loop, objects -> {
-            objects.delete(keys);
+            for (int from = 0; from < keys.size(); from += ObjectStore.MAX_KEYS) {
+                objects.delete(keys.subList(from, Math.min(keys.size(), from + ObjectStore.MAX_KEYS)));
+            }
             metrics.deletedObjects.add(keys.size());
             return keys.size();
         });

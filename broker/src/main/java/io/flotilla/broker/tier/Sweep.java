@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Sweep implements Job {
     private final Leadership leader;
+    private final UndoWindow undo;
     private final TierServices services;
     private final String prefix;
     private long dueMs;
@@ -23,8 +24,9 @@ final class Sweep implements Job {
     /** The last key of the pass in progress, or empty. */
     private String after = "";
 
-    Sweep(Leadership leader, TierServices services) {
+    Sweep(Leadership leader, UndoWindow undo, TierServices services) {
         this.leader = leader;
+        this.undo = undo;
         this.services = services;
         this.prefix = leader.origin().prefix();
         // Spread out, because a broker often gains many leaderships at once.
@@ -48,9 +50,9 @@ final class Sweep implements Job {
     @Override
     public CompletableFuture<?> run() {
         StoreCalls store = services.store();
-        return store.list(leader.replica().loop(), prefix, after)
-                .thenCompose(page ->
-                        store.delete(leader.replica().loop(), orphans(page)).thenRun(() -> passed(page)));
+        return store.list(leader.replica().loop(), prefix, after).thenCompose(page -> undo.unneeded(orphans(page))
+                .thenCompose(keys -> store.delete(leader.replica().loop(), keys))
+                .thenRun(() -> passed(page)));
     }
 
     private List<String> orphans(ObjectStore.Page page) {

@@ -7,6 +7,7 @@ import io.flotilla.broker.tier.BackupAlert.Kind;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.broker.tier.generation.Slots;
+import io.flotilla.broker.tier.undo.Undoable;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.wire.record.BatchCursor;
 import java.util.ArrayDeque;
@@ -54,6 +55,7 @@ final class TieredPartition {
 
     private final Leadership leader;
     private final TierServices services;
+    private final UndoWindow undo;
     private final Uploads uploads;
     private final ManifestBackup manifestBackup;
     private final PartitionCopy copy;
@@ -66,6 +68,9 @@ final class TieredPartition {
     private final Deque<Turn> turns = new ArrayDeque<>();
 
     private boolean busy;
+
+    /** No setting has mentioned the store in this term. That ends no backup: a broker may just have lost a line of its properties. */
+    volatile boolean dormant;
 
     /** The manifest whose size {@link #storedBytes} is. */
     private Manifest measured = Manifest.EMPTY;
@@ -83,9 +88,10 @@ final class TieredPartition {
             Leadership leader, TierServices services, IntSupplier formatVersion, Slots copySlots, long outageMs) {
         this.leader = leader;
         this.services = services;
+        this.undo = new UndoWindow(leader, services, this::sweepCopies);
         this.uploads = new Uploads(leader, services);
-        this.manifestBackup = new ManifestBackup(leader, services);
-        this.copy = new PartitionCopy(leader, services.store(), formatVersion);
+        this.manifestBackup = new ManifestBackup(leader, undo, services);
+        this.copy = new PartitionCopy(leader, undo, services.store(), formatVersion);
         this.rollbackCheck = new RollbackCheck(leader, services.store());
         this.repair = new TieredRepair(leader, uploads, manifestBackup, services);
         this.audits = List.of(
@@ -98,10 +104,19 @@ final class TieredPartition {
         turns.add(new Turn(repair));
         turns.add(new Turn(uploads));
         turns.add(new Turn(manifestBackup));
-        turns.add(new Turn(new Expiry(leader, services.store())));
-        turns.add(new Turn(new Sweep(leader, services)));
+        turns.add(new Turn(new Expiry(leader, undo, manifestBackup, services.store())));
+        turns.add(new Turn(new Sweep(leader, undo, services)));
         turns.add(new Turn(new CopyUploads(leader, copy, services, copySlots)));
-        turns.add(new Turn(new CopySweep(leader, copy, manifestBackup, services)));
+        turns.add(new Turn(new CopySweep(leader, undo, copy, manifestBackup, services)));
+        turns.add(new Turn(undo));
+    }
+
+    private void sweepCopies() {
+        copy.hasGarbage = true;
+    }
+
+    List<Undoable> undoable() {
+        return undo.undoable();
     }
 
     /** Any thread. */
@@ -142,6 +157,7 @@ final class TieredPartition {
             long now = services.elapsedMs();
             turns.stream()
                     .filter(turn -> turn.job instanceof RollbackCheck || !rollbackCheck.isDue())
+                    .filter(turn -> !dormant || !copy.saved().exists())
                     .filter(turn -> now >= turn.notBeforeMs && turn.job.isDue())
                     .findFirst()
                     .ifPresent(this::run);

@@ -6,7 +6,9 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.TieredPartition.Gauges;
+import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.generation.Slots;
+import io.flotilla.broker.tier.undo.Undoable;
 import io.flotilla.log.remote.Origin;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Finds the tiered and backed-up partitions that this broker leads and polls them, so that produces and commits need not know about tiered storage.
@@ -25,16 +28,21 @@ public final class TieredPartitions {
     private final EventLoop loop;
     private final String clusterId;
     private final Supplier<Collection<? extends ReplicaView>> replicas;
+    private final Supplier<Collection<? extends ReplicaView>> allReplicas;
     private final TierServices services;
     private final IntSupplier formatVersion;
     /** Copies leave half of the threads to tiering, the cluster's state and commands. */
     private final Slots copySlots;
 
     private final PeriodicTask polls;
+    private final PeriodicTask dormantPolls;
     private final PeriodicTask probes;
 
     /** An entry stays until its term ends, because two of them for one term could sweep each other's uploads. */
     private final Map<PartitionId, TieredPartition> partitions = new LinkedHashMap<>();
+
+    /** The other partitions led here. One whose backup ended with the cluster's default still has deleted records to expire. */
+    private final Map<PartitionId, TieredPartition> dormant = new LinkedHashMap<>();
 
     private volatile Gauges total = Gauges.NONE;
     private volatile List<BackupAlert> alerts = List.of();
@@ -47,15 +55,18 @@ public final class TieredPartitions {
             EventLoop loop,
             String clusterId,
             Supplier<Collection<? extends ReplicaView>> replicas,
+            Supplier<Collection<? extends ReplicaView>> allReplicas,
             IntSupplier formatVersion,
             TierServices services) {
         this.loop = loop;
         this.clusterId = clusterId;
         this.replicas = replicas;
+        this.allReplicas = allReplicas;
         this.services = services;
         this.formatVersion = formatVersion;
         this.copySlots = new Slots(Math.max(1, services.settings().threads() / 2));
         this.polls = PeriodicTask.every(loop, services.settings().pollMs(), this::poll);
+        this.dormantPolls = PeriodicTask.every(loop, services.settings().maxBackoffMs(), this::pollDormant);
         this.probes = PeriodicTask.everyAsync(loop, services.settings().maxBackoffMs(), this::probe);
         services.metrics().lagBytes.follow(() -> total.lagBytes());
         services.metrics().lagSeconds.follow(() -> total.lagMs() / 1_000);
@@ -64,12 +75,14 @@ public final class TieredPartitions {
 
     public void start() {
         polls.start();
+        dormantPolls.start();
         probes.start();
     }
 
     /** Jobs that are running end with their replicas. */
     public void stop() {
         polls.stop();
+        dormantPolls.stop();
         probes.stop();
     }
 
@@ -108,7 +121,7 @@ public final class TieredPartitions {
         partitions.values().removeIf(partition -> hasEnded(partition.leader()));
         for (ReplicaView replica : replicas.get()) {
             if (replica.isLeading()) {
-                partitions.computeIfAbsent(replica.id(), id -> create(replica));
+                partitions.computeIfAbsent(replica.id(), id -> activate(replica));
             }
         }
         List<BackupAlert> raised = new ArrayList<>();
@@ -123,6 +136,37 @@ public final class TieredPartitions {
         }
         total = sum;
         alerts = raised;
+    }
+
+    private TieredPartition activate(ReplicaView replica) {
+        TieredPartition known = dormant.remove(replica.id());
+        TieredPartition partition = known == null || hasEnded(known.leader()) ? create(replica) : known;
+        partition.dormant = false;
+        return partition;
+    }
+
+    private void pollDormant() {
+        dormant.values().removeIf(partition -> hasEnded(partition.leader()));
+        for (ReplicaView replica : allReplicas.get()) {
+            if (replica.isLeading()
+                    && !partitions.containsKey(replica.id())
+                    && !BackupMode.isExcluded(replica.topic())) {
+                TieredPartition partition = dormant.computeIfAbsent(replica.id(), id -> create(replica));
+                partition.dormant = true;
+                replica.loop().execute(partition::poll);
+            }
+        }
+    }
+
+    /** Asks each partition led here which deletions can be undone. Completes on any thread. */
+    public CompletableFuture<List<Undoable>> undoable() {
+        return Futures.all(Stream.concat(partitions.values().stream(), dormant.values().stream())
+                        .filter(partition -> partition.leader().isCurrent())
+                        .map(partition -> CompletableFuture.supplyAsync(
+                                partition::undoable,
+                                partition.leader().replica().loop()))
+                        .toList())
+                .thenApply(lists -> Undoable.merge(lists.stream().flatMap(List::stream)));
     }
 
     private static boolean hasEnded(Leadership leader) {

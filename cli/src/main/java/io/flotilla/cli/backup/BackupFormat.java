@@ -8,6 +8,7 @@ import io.flotilla.client.backup.ClusterBackup;
 import io.flotilla.client.backup.TopicBackup;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -34,11 +35,28 @@ final class BackupFormat {
             out.println("A restore would lack all records of " + Amounts.count(unsaved, "topic")
                     + ". Set backup.enable=true on a topic to save them.");
         }
+        if (!backup.undoable().isEmpty()) {
+            out.println();
+            out.println("`flotilla topic restore TOPIC --as NAME --with-deleted` can still undo:");
+            undoable(backup).print(out, false);
+        }
         List<String> problems = backup.problems();
         problems.stream().limit(MAX_PROBLEMS).forEach(problem -> out.println("problem: " + Escapes.line(problem)));
         if (problems.size() > MAX_PROBLEMS) {
             out.println("and " + (problems.size() - MAX_PROBLEMS) + " more; --json lists all");
         }
+    }
+
+    private static Listing undoable(ClusterBackup backup) {
+        Listing listing = new Listing("topic", "cause", "until", "partlyUntil");
+        backup.undoable()
+                .forEach(each ->
+                        listing.row(each.topic(), each.cause(), time(each.untilMs()), time(each.lastUntilMs())));
+        return listing;
+    }
+
+    private static String time(long epochMs) {
+        return Instant.ofEpochSecond(epochMs / 1_000).toString();
     }
 
     private static Listing listing(List<TopicBackup> topics) {
@@ -72,6 +90,8 @@ final class BackupFormat {
                 backup.savesUsers(),
                 "topics",
                 backup.topics().stream().map(BackupFormat::json).toList(),
+                "undoable",
+                undoable(backup).rows(),
                 "problems",
                 backup.problems());
     }

@@ -5,6 +5,7 @@ import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
+import io.flotilla.client.restore.Rescue;
 import io.flotilla.client.restore.Restore;
 import io.flotilla.client.restore.RestoreGuard;
 import io.flotilla.client.restore.SavedTopics;
@@ -45,6 +46,17 @@ final class TopicRestoreCommand implements Runnable {
     @Option(names = "--all", description = "Restore all topics that the cluster saved.")
     private boolean all;
 
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "Restore it under this name, with unlimited retention. The original may still exist.")
+    private @Nullable String newName;
+
+    @Option(
+            names = "--with-deleted",
+            description = "Include the deleted records that the store still keeps. Needs --as.")
+    private boolean withDeleted;
+
     @Mixin
     private RestoreOptions options;
 
@@ -61,10 +73,29 @@ final class TopicRestoreCommand implements Runnable {
     @Override
     public void run() {
         new Usage(spec).require(all == (topic == null), "Give either a topic or --all.");
+        new Usage(spec).require(newName == null || !all, "--as takes one topic, not --all.");
+        new Usage(spec)
+                .require(
+                        newName != null || !withDeleted,
+                        "--with-deleted needs a new name for the topic: add --as NAME.");
         options.run(cluster::connect, dryRun, this::restore, this::print);
     }
 
+    private Restored rescue(Rescue rescue, String name) {
+        Topic source = rescue.choose(name, options.from());
+        int schemaVersions = source.own()
+                ? 0
+                : rescue.restore()
+                        .schemas(Source.of(source))
+                        .map(Restore.Count::added)
+                        .orElse(0);
+        return new Restored(schemaVersions, List.of(rescue.run(source)));
+    }
+
     private Restored restore(SavedTopics saved, Restore restore) {
+        if (topic != null && newName != null) {
+            return rescue(new Rescue(restore, newName, withDeleted), topic);
+        }
         List<Topic> topics = saved.choose(topic, options.from());
         RestoreGuard guard = new RestoreGuard(
                 restore,
@@ -93,8 +124,7 @@ final class TopicRestoreCommand implements Runnable {
     private void print(Restored restored) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            out.println(Json.of(
-                    restored.topics().stream().map(TopicRestoreCommand::json).toList()));
+            out.println(Json.of(restored.topics().stream().map(this::json).toList()));
             return;
         }
         if (restored.schemaVersions() > 0) {
@@ -113,18 +143,20 @@ final class TopicRestoreCommand implements Runnable {
     private void printTopic(PrintWriter out, Restore.Result result) {
         Topic saved = result.topic();
         out.printf(
-                "%s topic %s from cluster %s, with the offsets of %s%n",
+                "%s topic %s from cluster %s, %s%n",
                 result.existed() ? "Already restored" : verb(),
                 saved.name(),
                 saved.clusterId(),
-                Amounts.count(result.groups().size(), "group"));
+                newName == null
+                        ? "with the offsets of " + Amounts.count(result.groups().size(), "group")
+                        : "as " + newName + " with unlimited retention");
         partitions(result).print(out, false);
     }
 
-    private static Map<String, @Nullable Object> json(Restore.Result result) {
+    private Map<String, @Nullable Object> json(Restore.Result result) {
         Topic saved = result.topic();
         return Json.object(
-                "topic", saved.name(),
+                "topic", newName == null ? saved.name() : newName,
                 "from", saved.clusterId(),
                 "existed", result.existed(),
                 "groups", result.groups(),

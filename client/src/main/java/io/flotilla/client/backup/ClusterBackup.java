@@ -7,6 +7,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
+import io.flotilla.wire.message.DescribeBackupResponse.Deletion;
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
 import io.flotilla.wire.message.MetadataResponse;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterLagMs of topics' definitions, ACLs, quotas and settings
  * @param groupsLagMs of groups' progress
  * @param topics the worst first, then by name
+ * @param undoable the deletions that a restore can still undo, by topic and cause
  */
 public record ClusterBackup(
         boolean hasStore,
@@ -36,6 +38,7 @@ public record ClusterBackup(
         @Nullable Long groupsLagMs,
         boolean savesUsers,
         List<TopicBackup> topics,
+        List<Deletion> undoable,
         List<String> brokerProblems) {
     public static final String NO_STORE =
             "Nothing is saved, because this cluster has no object store. Set remote.log.storage.system.enable=true and"
@@ -89,6 +92,7 @@ public record ClusterBackup(
                 leader.hasStore() && answers.size() == brokers.size() ? groupsLagMs : null,
                 leader.savesUsers(),
                 merge(leader.topics(), answers),
+                mergeUndoable(answers),
                 problems);
     }
 
@@ -114,6 +118,21 @@ public record ClusterBackup(
         return byId.values().stream()
                 .sorted(Comparator.comparing(TopicBackup::state).thenComparing(TopicBackup::name))
                 .toList();
+    }
+
+    private static List<Deletion> mergeUndoable(List<DescribeBackupResponse> answers) {
+        Map<String, Deletion> merged = new TreeMap<>();
+        answers.stream()
+                .flatMap(answer -> answer.undoable().stream())
+                .forEach(each -> merged.merge(
+                        each.topic() + " " + each.cause(),
+                        each,
+                        (a, b) -> new Deletion(
+                                a.topic(),
+                                a.cause(),
+                                Math.min(a.untilMs(), b.untilMs()),
+                                Math.max(a.lastUntilMs(), b.lastUntilMs()))));
+        return List.copyOf(merged.values());
     }
 
     public List<TopicBackup> savedTopics() {

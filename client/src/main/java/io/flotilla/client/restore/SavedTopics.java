@@ -36,6 +36,10 @@ public record SavedTopics(
 
     /** Lists it all. */
     public static SavedTopics read(KafkaClient client) {
+        return read(client, false);
+    }
+
+    static SavedTopics read(KafkaClient client, boolean forRescue) {
         // Revisions come in order, and the last one counts.
         Map<UUID, Topic> topics = new LinkedHashMap<>();
         Map<UUID, Cluster> clusters = new LinkedHashMap<>();
@@ -43,7 +47,7 @@ public record SavedTopics(
         ListSavedTopicsResponse page;
         String cursor = "";
         do {
-            page = page(client, cursor);
+            page = page(client, new ListSavedTopicsRequest(cursor, true, forRescue));
             page.topics().forEach(topic -> topics.put(topic.topicId(), topic));
             page.clusters().forEach(cluster -> clusters.put(cluster.backupId(), cluster));
             problems.addAll(page.problems());
@@ -53,10 +57,9 @@ public record SavedTopics(
                 client, List.copyOf(topics.values()), List.copyOf(clusters.values()), problems, page.formatVersion());
     }
 
-    private static ListSavedTopicsResponse page(KafkaClient client, String cursor) {
+    private static ListSavedTopicsResponse page(KafkaClient client, ListSavedTopicsRequest request) {
         return client.retrying(() -> {
-            ListSavedTopicsResponse response =
-                    client.call(new ListSavedTopicsRequest(cursor, true), ListSavedTopicsResponse.class);
+            ListSavedTopicsResponse response = client.call(request, ListSavedTopicsResponse.class);
             client.check(
                     response.errorCode(), "listing saved topics", response.errorMessage(), Operation.ALTER.onCluster());
             return response;
@@ -78,8 +81,12 @@ public record SavedTopics(
         List<Topic> matching = preferring(found, topic -> !isSchemas(topic));
         String what = name == null ? "topics" : "topic " + name;
         if (matching.isEmpty()) {
-            throw ClientException.fatal(nothing(what, from).getMessage()
-                    + (name == null ? "" : "\na deleted topic stays there only for remote.storage.delete.delay.ms"));
+            throw ClientException.fatal(
+                    nothing(what, from).getMessage()
+                            + (name == null
+                                    ? ""
+                                    : "\na deleted topic stays there only for remote.storage.delete.delay.ms"
+                                            + "\nif the topic exists, or its backup was switched off, add --as NAME --with-deleted"));
         }
         if (matching.stream().map(Topic::clusterId).distinct().count() > 1) {
             throw several(what, matching.stream().map(Source::of).distinct().toList());
@@ -153,7 +160,7 @@ public record SavedTopics(
         return topic.own() || topic.deletedMs() != 0;
     }
 
-    private static <T> List<T> preferring(List<T> all, Predicate<T> preferred) {
+    static <T> List<T> preferring(List<T> all, Predicate<T> preferred) {
         return all.stream().anyMatch(preferred) ? all.stream().filter(preferred).toList() : all;
     }
 

@@ -33,16 +33,19 @@ public final class RestoredHistory {
     private record Open(long producerId, short epoch, long abortOffset) {}
 
     private final LogBuilder log;
+    private final boolean joined;
     /** The transactions without a marker so far, by producer id. */
     private final Map<Long, Open> open = new TreeMap<>();
 
     private long timestamp = RecordBatch.NO_TIMESTAMP;
 
-    public RestoredHistory(LogBuilder log) {
+    /** @param joined the pieces come from several generations, so they may overlap, and a later one may lack an earlier one's markers */
+    public RestoredHistory(LogBuilder log, boolean joined) {
+        this.joined = joined;
         this.log = log;
     }
 
-    /** Appends the piece that begins at the log's end. */
+    /** Appends the piece that continues the log. */
     public void add(Piece piece) throws IOException {
         if (piece instanceof Piece.Batches batches) {
             addBatches(batches);
@@ -56,6 +59,10 @@ public final class RestoredHistory {
         BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(batches.bytes()));
         while (cursor.next() == BatchCursor.Step.BATCH) {
             RecordBatch batch = cursor.batch();
+            if (joined && (batch.baseOffset() < log.endOffset() || EmptyBatch.is(batch))) {
+                skipTo(batch.nextOffset());
+                continue;
+            }
             timestamp = Math.max(timestamp, batch.maxTimestamp());
             openTerm(batch.partitionLeaderEpoch());
             log.append(batch);
@@ -86,7 +93,7 @@ public final class RestoredHistory {
         List<Open> ending = open.values().stream()
                 .filter(each -> each.abortOffset() < offset || each.abortOffset() == COMMITTED)
                 .sorted(Comparator.comparingLong(Open::abortOffset))
-                .limit(offset - log.endOffset())
+                .limit(Math.max(0, offset - log.endOffset()))
                 .toList();
         end(ending);
         while (log.endOffset() < offset) {

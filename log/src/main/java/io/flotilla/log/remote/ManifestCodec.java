@@ -88,7 +88,7 @@ public final class ManifestCodec {
         }
     }
 
-    static void writeObjects(ByteBuf out, List<RemoteObject> objects) {
+    public static void writeObjects(ByteBuf out, List<RemoteObject> objects) {
         out.writeInt(objects.size());
         Origin previous = null;
         for (RemoteObject object : objects) {
@@ -101,7 +101,7 @@ public final class ManifestCodec {
         }
     }
 
-    static List<RemoteObject> readObjects(ByteBuf in) {
+    public static List<RemoteObject> readObjects(ByteBuf in) {
         List<RemoteObject> objects = new ArrayList<>();
         Origin origin = null;
         for (int left = in.readInt(); left > 0; left--) {
@@ -143,12 +143,12 @@ public final class ManifestCodec {
         return previous;
     }
 
-    private static void writeEpochs(ByteBuf out, List<EpochStart> epochs) {
+    public static void writeEpochs(ByteBuf out, List<EpochStart> epochs) {
         out.writeInt(epochs.size());
         epochs.forEach(start -> out.writeInt(start.epoch()).writeLong(start.offset()));
     }
 
-    private static List<EpochStart> readEpochs(ByteBuf in) {
+    public static List<EpochStart> readEpochs(ByteBuf in) {
         List<EpochStart> epochs = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             epochs.add(new EpochStart(in.readInt(), in.readLong()));

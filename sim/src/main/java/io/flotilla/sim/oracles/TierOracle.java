@@ -32,6 +32,7 @@ public final class TierOracle {
     private final SimWorld world;
     private final SimObjectStore store;
     private final BackupOracle backups;
+    private final UndoOracle undo;
     private final Map<PartitionId, Truth> truths = new LinkedHashMap<>();
 
     /** What any replica of a partition knows to be committed. */
@@ -53,6 +54,7 @@ public final class TierOracle {
         this.world = world;
         this.store = store;
         this.backups = new BackupOracle(world, store);
+        this.undo = new UndoOracle(world, store);
         store.beforeDelete(this::checkDeletion);
     }
 
@@ -65,6 +67,7 @@ public final class TierOracle {
         }
         for (Replica replica : broker.replicas().all()) {
             if (loop.equals(replica.loop())) {
+                undo.look(machine, replica);
                 backups.look(replica, broker.image().clusterId());
             }
             if (replica.isTiered() && loop.equals(replica.loop())) {
@@ -72,6 +75,7 @@ public final class TierOracle {
             }
         }
         if (!broker.image().remoteDeletions().isEmpty()) {
+            undo.deleted(broker.image().remoteDeletions());
             backups.deleted(broker.image().remoteDeletions());
             truths.forEach((id, truth) -> truth.topicDeleted |= broker.image().isDeleted(id.topicId()));
         }

@@ -28,6 +28,7 @@ public final class TierWorkload implements Workload {
             "remote.storage.url", "s3://simulated",
             "remote.storage.object.bytes", "2048",
             "remote.storage.upload.interval.ms", "200",
+            "remote.storage.delete.delay.ms", "1500",
             "remote.storage.sweep.interval.ms", "1000");
 
     /** The settings of a topic that keeps as little as it can on disk. */

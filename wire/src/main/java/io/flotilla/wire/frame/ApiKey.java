@@ -99,6 +99,7 @@ import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RelayRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
+import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreSchemasRequest;
 import io.flotilla.wire.message.RestoreTopicRequest;
@@ -253,6 +254,7 @@ public enum ApiKey {
     EXPORT_TABLE(ExportTableRequest.API),
     DESCRIBE_TABLES(DescribeTablesRequest.API),
     VERIFY_TABLE(VerifyTableRequest.API),
+    RESCUE_TOPIC(RescueTopicRequest.API),
     DESCRIBE_SAVED_TOPIC(DescribeSavedTopicRequest.API),
     CHECK_RESTORE(CheckRestoreRequest.API),
     FINISH_RESTORE(FinishRestoreRequest.API);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** DescribeBackup (32076): which topics are saved, and how far this broker has saved what it leads. */
@@ -105,8 +106,21 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                                 .toList())
                         .clusterLagMs(rest.clusterBehindMs())
                         .groupsLagMs(rest.offsetsBehindMs())
-                        .savesUsers(rest.savesUsers())
+                        .savesUsers(rest.savesUsers()))
+                .thenCombine(undoable(led, state), (builder, undoable) -> builder.undoable(undoable)
                         .build());
+    }
+
+    private CompletableFuture<List<DescribeBackupResponse.Deletion>> undoable(
+            TieredPartitions led, StateBackups backups) {
+        return CompletableFuture.completedFuture(led)
+                .thenComposeAsync(TieredPartitions::undoable, store.loop())
+                .thenApplyAsync(
+                        records -> Stream.concat(records.stream(), backups.undoable().stream())
+                                .map(each -> new DescribeBackupResponse.Deletion(
+                                        each.topic(), each.cause(), each.untilMs(), each.lastUntilMs()))
+                                .toList(),
+                        store.loop());
     }
 
     private @Nullable String problem(MetadataImage image) {

@@ -4,6 +4,7 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.TopicRescue;
 import io.flotilla.broker.restore.TopicRestore;
 import io.flotilla.broker.tier.backup.Catalog;
 import io.flotilla.wire.frame.ApiKey;
@@ -30,11 +31,10 @@ public final class ListSavedTopicsHandler implements RestoreHandler<ListSavedTop
 
     @Override
     public CompletableFuture<ListSavedTopicsResponse> handle(RequestContext context, ListSavedTopicsRequest request) {
-        return store.run(objects -> Catalog.read(objects, request.cursor()))
-                .thenApply(page -> respond(page, request.withDeleted()));
+        return store.run(objects -> Catalog.read(objects, request.cursor())).thenApply(page -> respond(page, request));
     }
 
-    private ListSavedTopicsResponse respond(Catalog page, boolean withDeleted) {
+    private ListSavedTopicsResponse respond(Catalog page, ListSavedTopicsRequest request) {
         MetadataImage image = metadata.image();
         return ListSavedTopicsResponse.builder()
                 .cursor(page.cursor())
@@ -44,9 +44,13 @@ public final class ListSavedTopicsHandler implements RestoreHandler<ListSavedTop
                         .filter(cluster -> !cluster.backupId().equals(image.backupId()))
                         .toList())
                 .topics(page.topics().stream()
-                        .filter(entry -> TopicRestore.isOffered(image, entry.clusterId(), entry.topicId()))
-                        .map(entry -> describe(entry, image.isKept(entry.topicId())))
-                        .filter(topic -> withDeleted || (!topic.own() && topic.deletedMs() == 0))
+                        .filter(entry -> request.forRescue()
+                                ? TopicRescue.isOffered(image, entry.topicId())
+                                : !entry.topic().stopped()
+                                        && TopicRestore.isOffered(image, entry.clusterId(), entry.topicId()))
+                        .map(entry ->
+                                describe(entry, image.isKept(entry.topicId()) || image.topic(entry.topicId()) != null))
+                        .filter(topic -> request.withDeleted() || (!topic.own() && topic.deletedMs() == 0))
                         .toList())
                 .build();
     }

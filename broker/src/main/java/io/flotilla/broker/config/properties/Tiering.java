@@ -16,6 +16,8 @@ import org.jspecify.annotations.NullMarked;
  * @param localRetentionBytes the same for bytes
  * @param copyLagMs how old a segment must be for its upload; negative if age never suffices. At most a limited local retention
  * @param copyLagBytes the same for the bytes that follow the segment. Reaching either lag suffices
+ * @param deleteDelayMs {@code remote.storage.delete.delay.ms}
+ * @param setsDeleteDelay that value is not merely the default
  */
 @NullMarked
 public record Tiering(
@@ -27,7 +29,9 @@ public record Tiering(
         long localRetentionMs,
         long localRetentionBytes,
         long copyLagMs,
-        long copyLagBytes) {
+        long copyLagBytes,
+        long deleteDelayMs,
+        boolean setsDeleteDelay) {
     /** The value by which a local retention defers to the topic's retention. */
     public static final long AS_RETENTION = -2;
 
@@ -54,7 +58,14 @@ public record Tiering(
                 localMs,
                 localBytes,
                 backup ? 0 : lag(TopicProperties.COPY_LAG_MS.value(topic, layers), localMs),
-                lag(TopicProperties.COPY_LAG_BYTES.value(topic, layers), localBytes));
+                lag(TopicProperties.COPY_LAG_BYTES.value(topic, layers), localBytes),
+                layers.value(UploadProperties.DELETE_DELAY_MS),
+                layers.settings(UploadProperties.DELETE_DELAY_MS).size() > 1);
+    }
+
+    /** Whether deleted records stay in the store: tiered ones, or else those of a copy. The default delay covers only backups. */
+    public boolean delaysDeletion(boolean tiered) {
+        return deleteDelayMs > 0 && (!tiered || backup || setsDeleteDelay);
     }
 
     /** Whether a tiered topic delays or stops its uploads, and asks for no backup. */

@@ -73,10 +73,11 @@ public final class UploadProperties {
                     "Whether backups include the users' SCRAM keys, with which a reader of the store can guess passwords offline.");
     public static final Property<Long> DELETE_DELAY_MS = Property.longInteger("remote.storage.delete.delay.ms")
             .range(0, Long.MAX_VALUE)
-            .byDefault("0")
+            .byDefault("86400000")
             .changeable()
             .doc(
-                    "How long a deleted topic stays in the object store, where `topic restore` finds it, in milliseconds.");
+                    "How long deleted topics and records stay in the object store, where `topic restore` finds them, in milliseconds."
+                            + " Tiered topics without `backup.enable` get this delay only if you set it.");
     public static final Property<Integer> THREADS = Property.integer("remote.log.manager.copier.thread.pool.size")
             .range(1, 1_000)
             .byDefault("10")

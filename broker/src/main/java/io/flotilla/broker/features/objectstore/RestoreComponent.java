@@ -5,6 +5,7 @@ import io.flotilla.broker.api.tier.DescribeRemoteHandler;
 import io.flotilla.broker.api.tier.DescribeSavedTopicHandler;
 import io.flotilla.broker.api.tier.FinishRestoreHandler;
 import io.flotilla.broker.api.tier.ListSavedTopicsHandler;
+import io.flotilla.broker.api.tier.RescueTopicHandler;
 import io.flotilla.broker.api.tier.RestoreClusterHandler;
 import io.flotilla.broker.api.tier.RestoreSchemasHandler;
 import io.flotilla.broker.api.tier.RestoreTopicHandler;
@@ -87,6 +88,8 @@ public final class RestoreComponent implements Component {
                         parts.metadata(),
                         parts::layers,
                         parts.environment().random()),
+                new RescueTopicHandler(
+                        store, controller, parts.metadata(), parts::layers, parts.authorizer(), parts.environment()),
                 new RestoreClusterHandler(
                         store, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
                 new RestoreSchemasHandler(store, parts.metadata(), parts::newSchemaMerge),

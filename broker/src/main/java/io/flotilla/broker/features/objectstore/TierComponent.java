@@ -70,6 +70,7 @@ public final class TierComponent implements Component {
                 parts.metadataLoop(),
                 image.clusterId(),
                 () -> parts.replicas().with(Duty.TIERING),
+                parts.replicas()::all,
                 () -> parts.metadata().image().features().formatVersion(),
                 services);
         DeletedTopics deletedTopics = new DeletedTopics(
@@ -97,6 +98,7 @@ public final class TierComponent implements Component {
                 environment.scheduler().pool("flotilla-upload", parts.config().get(UploadProperties.THREADS));
         return new TierServices(
                 environment,
+                parts.metadata(),
                 new StoreCalls(
                         store, threads, metrics, parts.shards().storeHealth().orElseThrow()),
                 TierSettings.of(parts.config()),

@@ -5,9 +5,11 @@ import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.format.FormatGate;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +92,46 @@ public final class Authorizer {
         }
         Acls current = acls.get();
         return current != null && current.allowsAny(newSearch(requester, operation), type);
+    }
+
+    /**
+     * Names a principal that may read a copy of a topic but perhaps not the original, or returns null. Brokers do not know the members of
+     * groups, so this compares the ACLs themselves, and errs towards naming one.
+     */
+    public @Nullable String furtherReader(String original, String copy) {
+        List<Acl> before = aclsOf(original);
+        List<Acl> after = aclsOf(copy);
+        if (allowsUnprotected && (before.isEmpty() || after.isEmpty())) {
+            return before.isEmpty() ? null : "everyone";
+        } else if (after.stream().noneMatch(acl -> acl.allows() && isAboutReading(acl))) {
+            return null;
+        }
+        return Stream.concat(
+                        after.stream().filter(acl -> acl.allows() && lacks(before, acl)),
+                        before.stream().filter(acl -> !acl.allows() && lacks(after, acl)))
+                .filter(Authorizer::isAboutReading)
+                .map(acl -> acl.principal().toString())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private List<Acl> aclsOf(String topic) {
+        return Objects.requireNonNullElse(acls.get(), Acls.NONE).all().stream()
+                .filter(acl -> acl.pattern().type() == ResourceType.TOPIC
+                        && acl.pattern().covers(topic))
+                .toList();
+    }
+
+    private static boolean lacks(List<Acl> acls, Acl wanted) {
+        return acls.stream()
+                .noneMatch(acl -> isAboutReading(acl)
+                        && acl.allows() == wanted.allows()
+                        && acl.principal().equals(wanted.principal())
+                        && acl.host().equals(wanted.host()));
+    }
+
+    private static boolean isAboutReading(Acl acl) {
+        return acl.operation() == Operation.READ || acl.operation() == Operation.ALL;
     }
 
     private AclSearch newSearch(Requester requester, Operation operation) {

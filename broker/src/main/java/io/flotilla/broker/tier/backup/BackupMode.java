@@ -27,10 +27,13 @@ public enum BackupMode {
         if (settings.enabled()) {
             return TIERED;
         }
-        // The metadata log holds the users' keys, which only backup.users.enable may put into the store.
-        boolean isInternal = TopicNames.isInternal(topic) || topic.equals(TopicNames.CLUSTER_METADATA);
-        boolean wanted = topic.equals(TopicNames.SCHEMAS) || (settings.backup() && !isInternal);
+        boolean wanted = topic.equals(TopicNames.SCHEMAS) || (settings.backup() && !isExcluded(topic));
         return wanted && FormatGate.UNTIERED_BACKUPS.isOpenAt(formatVersion) ? COPIED : NONE;
+    }
+
+    /** Whether a topic never has a copy. The metadata log holds the users' keys, which only backup.users.enable may put into the store. */
+    public static boolean isExcluded(String topic) {
+        return TopicNames.isInternal(topic) || topic.equals(TopicNames.CLUSTER_METADATA);
     }
 
     public boolean isSaved() {

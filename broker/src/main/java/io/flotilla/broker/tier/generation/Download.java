@@ -60,7 +60,7 @@ public final class Download implements Closeable {
         this.base = base;
         this.generations = generations;
         this.scan = scan;
-        this.history = new RestoredHistory(log);
+        this.history = new RestoredHistory(log, base.copy().joined());
     }
 
     /**

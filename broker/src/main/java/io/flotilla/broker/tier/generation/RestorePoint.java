@@ -1,6 +1,7 @@
 package io.flotilla.broker.tier.generation;
 
 import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
@@ -17,7 +18,7 @@ import java.util.concurrent.Executor;
  * @param problems name the missing and corrupt objects that are known
  */
 public record RestorePoint(SavedPartition tiered, SavedGeneration copy, int missingObjects, List<String> problems) {
-    RestorePoint(SavedPartition tiered, SavedGeneration copy, List<String> problems) {
+    public RestorePoint(SavedPartition tiered, SavedGeneration copy, List<String> problems) {
         this(tiered, copy, 0, problems);
     }
 
@@ -55,14 +56,19 @@ public record RestorePoint(SavedPartition tiered, SavedGeneration copy, int miss
 
     /** Begins to read its batches. See {@link ObjectScan}. */
     public ObjectScan scan(ObjectStore store, long fromOffset, Executor threads) {
-        return new ObjectScan(new ObjectReader(store, this::prefix), objects(), fromOffset, endOffset(), threads);
+        return new ObjectScan(
+                new ObjectReader(store, (origin, name) -> prefix(origin, name) + name),
+                objects(),
+                fromOffset,
+                endOffset(),
+                threads);
     }
 
-    String prefix(Origin origin) {
-        return isCopy() ? origin.copyPrefix() : origin.prefix();
+    String prefix(Origin origin, ObjectName name) {
+        return isCopy() && !copy.tieredNonces().contains(name.nonce()) ? origin.copyPrefix() : origin.prefix();
     }
 
-    String key(RemoteObject object) {
-        return prefix(object.origin()) + object.name();
+    public String key(RemoteObject object) {
+        return prefix(object.origin(), object.name()) + object.name();
     }
 }

@@ -100,7 +100,9 @@ public final class RestorePoints {
         if (!saved.isCopy() && base(source).isEmpty()) {
             problem = "none of its records return: the store has lost their list under %s, or they were never saved";
         } else if (generations.newest().isEmpty()
-                && !store.list(saved.prefix(source), "").objects().isEmpty()) {
+                && !store.list(saved.isCopy() ? source.copyPrefix() : source.prefix(), "")
+                        .objects()
+                        .isEmpty()) {
             problem = "only the records of its last restore return: the store has lost the list of the others under %s";
         } else {
             return saved;
@@ -117,7 +119,8 @@ public final class RestorePoints {
         return old.isEmpty() ? find(source) : adopt(new RestorePoint(SavedPartition.EMPTY, old.get(), List.of()));
     }
 
-    private RestorePoint adopt(RestorePoint saved) throws ObjectStoreException {
+    /** Turns what was saved into the state in which a restored partition begins, without the objects that are missing. */
+    public RestorePoint adopt(RestorePoint saved) throws ObjectStoreException {
         Set<RemoteObject> missing = missing(saved);
         Predicate<RemoteObject> exists = object -> !missing.contains(object);
         SavedPartition tiered = saved.tiered().adopt(exists);
@@ -141,9 +144,11 @@ public final class RestorePoints {
     /** The objects of a point that the store does not list, by offset. */
     public Set<RemoteObject> missing(RestorePoint point) throws ObjectStoreException {
         Set<String> keys = new HashSet<>();
-        for (Origin origin :
-                point.objects().stream().map(RemoteObject::origin).distinct().toList()) {
-            new Folders(store).listAll(point.prefix(origin)).forEach(object -> keys.add(object.key()));
+        for (String prefix : point.objects().stream()
+                .map(object -> point.prefix(object.origin(), object.name()))
+                .distinct()
+                .toList()) {
+            new Folders(store).listAll(prefix).forEach(object -> keys.add(object.key()));
         }
         return point.objects().stream()
                 .filter(object -> !keys.contains(point.key(object)))

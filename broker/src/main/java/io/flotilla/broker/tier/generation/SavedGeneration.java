@@ -2,16 +2,24 @@ package io.flotilla.broker.tier.generation;
 
 import io.flotilla.log.remote.Generation;
 import io.netty.buffer.ByteBuf;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * The generation that a restore of a partition takes.
  *
  * @param term of the leader that saved it
  * @param savedMs when its last records were stable, in milliseconds since the epoch; {@link #NEVER} before the first copy is complete
+ * @param joined whether a rescue has joined it from several generations and manifests, whose objects may overlap
+ * @param tieredNonces those objects of a joined generation that lie among the tiered ones
  */
-public record SavedGeneration(int term, long savedMs, Generation generation) {
+public record SavedGeneration(int term, long savedMs, Generation generation, boolean joined, Set<Long> tieredNonces) {
     public static final long NEVER = -1;
     public static final SavedGeneration NONE = new SavedGeneration(0, NEVER, Generation.EMPTY);
+
+    public SavedGeneration(int term, long savedMs, Generation generation) {
+        this(term, savedMs, generation, false, Set.of());
+    }
 
     public boolean exists() {
         return savedMs != NEVER;
@@ -26,14 +34,26 @@ public record SavedGeneration(int term, long savedMs, Generation generation) {
     }
 
     SavedGeneration with(Generation changed) {
-        return new SavedGeneration(term, savedMs, changed);
+        return new SavedGeneration(term, savedMs, changed, joined, tieredNonces);
     }
 
     void write(ByteBuf out) {
         generation.write(out.writeInt(term).writeLong(savedMs));
+        if (joined) {
+            out.writeInt(tieredNonces.size());
+            tieredNonces.forEach(out::writeLong);
+        }
     }
 
     static SavedGeneration read(ByteBuf in) {
-        return new SavedGeneration(in.readInt(), in.readLong(), Generation.read(in));
+        int term = in.readInt();
+        long savedMs = in.readLong();
+        Generation generation = Generation.read(in);
+        boolean joined = in.isReadable();
+        Set<Long> tieredNonces = new HashSet<>();
+        for (int left = joined ? in.readInt() : 0; left > 0; left--) {
+            tieredNonces.add(in.readLong());
+        }
+        return new SavedGeneration(term, savedMs, generation, joined, tieredNonces);
     }
 }

@@ -49,6 +49,28 @@ class AuthorizerTest {
     private Acls acls = Acls.NONE;
 
     @Test
+    void namesWhoCouldReadACopyButNotTheOriginal() {
+        Authorizer open = new Authorizer(Set.of(), true, () -> acls, () -> true);
+        Authorizer closed = new Authorizer(Set.of(), false, () -> acls, () -> true);
+        assertThat(open.furtherReader("orders", "rescued")).isNull();
+
+        addReadAcl("orders", ALICE, true);
+        assertThat(open.furtherReader("orders", "rescued")).isEqualTo("everyone");
+        assertThat(open.furtherReader("orders", "orders-rescued")).isNull();
+        assertThat(closed.furtherReader("orders", "rescued")).isNull();
+
+        addReadAcl("public", Principal.user("bob"), true);
+        assertThat(closed.furtherReader("orders", "public-orders")).isEqualTo("User:bob");
+        addReadAcl("orders-secret", ALICE, false);
+        assertThat(closed.furtherReader("orders-secret", "orders-rescued")).isEqualTo("User:alice");
+    }
+
+    private void addReadAcl(String prefix, Principal principal, boolean allows) {
+        acls = acls.plus(
+                new Acl(new ResourcePattern(ResourceType.TOPIC, true, prefix), principal, "*", Operation.READ, allows));
+    }
+
+    @Test
     void decidesAndFiltersAsKafkaDoes() throws IOException {
         int allowed = 0;
         int seeds = 150;

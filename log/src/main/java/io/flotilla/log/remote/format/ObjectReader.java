@@ -7,13 +7,14 @@ import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Reads parts of objects with ranged requests, and returns only what passes its checksum. Blocks; thread-safe. */
 public final class ObjectReader {
     private final ObjectStore store;
 
-    private final Function<Origin, String> prefix;
+    private final BiFunction<Origin, ObjectName, String> keys;
 
     /** Reads the objects of tiered storage. */
     public ObjectReader(ObjectStore store) {
@@ -22,12 +23,17 @@ public final class ObjectReader {
 
     /** @param prefix where the objects of an origin are */
     public ObjectReader(ObjectStore store, Function<Origin, String> prefix) {
+        this(store, (origin, name) -> prefix.apply(origin) + name);
+    }
+
+    /** @param keys where each object is */
+    public ObjectReader(ObjectStore store, BiFunction<Origin, ObjectName, String> keys) {
         this.store = store;
-        this.prefix = prefix;
+        this.keys = keys;
     }
 
     String key(RemoteObject object) {
-        return prefix.apply(object.origin()) + object.name();
+        return keys.apply(object.origin(), object.name());
     }
 
     /** Reads an object's index, and checks that it is the object that the manifest describes. */
@@ -36,7 +42,7 @@ public final class ObjectReader {
         ObjectName name = object.name();
         long size = object.size();
         int indexBytes = object.indexBytes();
-        String key = prefix.apply(origin) + name;
+        String key = keys.apply(origin, name);
         ObjectIndex index = ObjectIndex.decode(key, get(key, size - indexBytes, indexBytes));
         if (!index.topicId().equals(origin.topicId())
                 || index.partition() != origin.partition()

@@ -1,0 +1,104 @@
+package io.flotilla.broker.api.tier;
+
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.model.Identifiers;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.TopicRescue;
+import io.flotilla.broker.security.acl.Authorizer;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RescueTopicRequest;
+import io.flotilla.wire.message.RescueTopicResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * RescueTopic (32130): restores a topic's saved records, and on request its deleted ones, under a new name.
+ *
+ * @param authorizer null while authorization is off
+ */
+public record RescueTopicHandler(
+        RemoteCalls store,
+        MetadataLeader controller,
+        MetadataCache metadata,
+        Function<MetadataImage, ConfigLayers> layers,
+        @Nullable Authorizer authorizer,
+        Environment environment)
+        implements RestoreHandler<RescueTopicRequest, RescueTopicResponse> {
+    @Override
+    public ApiKey api() {
+        return ApiKey.RESCUE_TOPIC;
+    }
+
+    @Override
+    public boolean onController() {
+        return true;
+    }
+
+    @Override
+    public List<Change> changes(RescueTopicRequest request, RescueTopicResponse response) {
+        String what = "restore from topic " + request.name() + (request.withDeleted() ? " with deleted records" : "");
+        return request.dryRun() ? List.of() : List.of(Change.ofTopic(request.newName(), what, response.errorCode()));
+    }
+
+    @Override
+    public CompletableFuture<RescueTopicResponse> handle(RequestContext context, RescueTopicRequest request) {
+        checkRights(context.permissions(), request.name(), request.newName());
+        MetadataImage image = metadata.image();
+        if (!image.features().allows(FormatGate.UNDO_LISTS)) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST,
+                    "A restore under a new name needs format version " + FormatGate.UNDO_LISTS.since()
+                            + "; finish the upgrade first");
+        } else if (TopicNames.isInternal(request.newName()) || request.newName().equals(TopicNames.SCHEMAS)) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST, "The name '" + request.newName() + "' is reserved; choose another");
+        }
+        return new TopicRescue(
+                        store,
+                        controller,
+                        image,
+                        layers.apply(image),
+                        environment.clock().millis(),
+                        request)
+                .run(Identifiers.random(environment.random().newGenerator()));
+    }
+
+    private void checkRights(Permissions permissions, String source, String target) {
+        if (!permissions.check(Operation.READ, ResourceType.TOPIC, source) || !permissions.checkCreateTopic(target)) {
+            throw new ApiException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    "This needs READ on topic '%s' and CREATE on topic '%s'".formatted(source, target));
+        }
+        String reader = authorizer == null ? null : authorizer.furtherReader(source, target);
+        if (reader != null) {
+            throw new ApiException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "The ACLs would let %s read '%s', but not '%s'. Change them, or choose another name"
+                            .formatted(reader, target, source));
+        }
+    }
+
+    @Override
+    public RescueTopicResponse error(
+            RequestContext context, RescueTopicRequest request, ErrorCode error, String message) {
+        return RescueTopicResponse.builder()
+                .errorCode(error.code())
+                .errorMessage(message)
+                .build();
+    }
+}

@@ -1,0 +1,152 @@
+package io.flotilla.broker.restore;
+
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.properties.UploadProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.tier.StoreCalls;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.generation.RestorePoint;
+import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.undo.DeletedRange;
+import io.flotilla.broker.tier.undo.Loans;
+import io.flotilla.broker.tier.undo.PartitionRescue;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterRestoreRecord;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.RescueTopicRequest;
+import io.flotilla.wire.message.RescueTopicResponse;
+import io.flotilla.wire.message.RescueTopicResponse.Partition;
+import io.flotilla.wire.message.SavedTopic;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * One restore of a topic under a new name, on the metadata leader, in the same order as a {@link TopicRestore}. The new topic keeps its
+ * records for good. It takes none of the source's settings, which may be the mistake, or feed a table.
+ *
+ * @param nowMs in milliseconds since the epoch
+ */
+public record TopicRescue(
+        RemoteCalls store,
+        MetadataLeader controller,
+        MetadataImage image,
+        ConfigLayers layers,
+        long nowMs,
+        RescueTopicRequest request) {
+    /** Runs the rescue, and gives the topic this id. Fails with {@link ApiException}. */
+    public CompletableFuture<RescueTopicResponse> run(UUID newId) {
+        TopicInfo existing = image.topic(request.newName());
+        ClusterRestoreRecord earlier = existing == null ? null : image.restoreOf(existing.id());
+        if (earlier != null && earlier.sourceTopicId().equals(sourceMark())) {
+            return forEach(
+                            earlier.partitions(),
+                            partition -> objects -> new RestorePoints(objects)
+                                    .restored(new Origin(image.clusterId(), earlier.topicId(), partition)))
+                    .thenApply(bases -> respond(true, bases));
+        }
+        return store.run(this::readTopic).thenCompose(saved -> create(saved, newId, List.of(), true)
+                .thenCompose(
+                        valid -> forEach(saved.partitions(), partition -> objects -> adopt(objects, newId, partition)))
+                .thenCompose(bases ->
+                        create(saved, newId, bases, request.dryRun()).thenApply(created -> respond(false, bases))));
+    }
+
+    /** Stands for the source in the metadata. The source's own id would make the new topic its heir, and rule out an undeletion. */
+    private UUID sourceMark() {
+        return UUID.nameUUIDFromBytes(
+                (request.topicId() + " " + request.withDeleted()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private CompletableFuture<List<RestorePoint>> forEach(
+            int partitions, IntFunction<StoreCalls.Call<RestorePoint>> call) {
+        return Futures.gather(
+                IntStream.range(0, partitions).boxed().toList(), partition -> store.run(call.apply(partition)));
+    }
+
+    private SavedTopic readTopic(ObjectStore objects) throws IOException {
+        return new Backups(objects)
+                .topic(request.clusterId(), request.topicId())
+                .filter(saved -> saved.name().equals(request.name()) && isOffered(image, request.topicId()))
+                .orElseThrow(() -> new ApiException(
+                        ErrorCode.INVALID_REQUEST, "The object store has no topic '" + request.name() + "'"));
+    }
+
+    /** Whether a saved topic can be the source: any but one whose waiting time is over, or whose heir has taken its place. */
+    public static boolean isOffered(MetadataImage image, UUID topicId) {
+        return image.isKept(topicId) ? image.heirOf(topicId) == null : !image.isDeleted(topicId);
+    }
+
+    private RestorePoint adopt(ObjectStore objects, UUID newId, int partition) throws IOException {
+        PartitionRescue rescue = new PartitionRescue(objects);
+        RestorePoint base = rescue.find(new Origin(request.clusterId(), request.topicId(), partition), this::isWanted);
+        if (!request.dryRun()) {
+            Origin target = new Origin(image.clusterId(), newId, partition);
+            rescue.saveBase(target, base);
+            new Loans(objects, image, nowMs).borrow(target, base.objects().stream());
+        }
+        return base;
+    }
+
+    /** A live topic's leader may be deleting a range whose delay has ended. */
+    private boolean isWanted(DeletedRange range) {
+        return request.withDeleted()
+                && (image.topic(request.topicId()) == null
+                        || nowMs - range.deletedMs() < layers.value(UploadProperties.DELETE_DELAY_MS));
+    }
+
+    private CompletableFuture<Void> create(SavedTopic saved, UUID id, List<RestorePoint> bases, boolean validateOnly) {
+        if (!bases.isEmpty()
+                && bases.stream()
+                        .allMatch(base ->
+                                base.objects().isEmpty() && base.problems().isEmpty())) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST,
+                    "The object store holds no records of topic '" + request.name() + "'. "
+                            + (request.withDeleted()
+                                    ? "Deleted records stay there only for remote.storage.delete.delay.ms"
+                                    : "To look for deleted records, add --with-deleted"));
+        }
+        boolean tiered = bases.stream().anyMatch(base -> !base.isCopy() && base.endOffset() > 0);
+        CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
+                .name(request.newName())
+                .numPartitions(saved.partitions())
+                .replicationFactor(
+                        request.replicationFactor() < 0 ? saved.replicationFactor() : request.replicationFactor())
+                .configs(List.of(
+                        new CreateTopicsRequest.Config(TopicProperties.RETENTION_MS.name(), "-1"),
+                        new CreateTopicsRequest.Config(TopicProperties.RETENTION_BYTES.name(), "-1"),
+                        new CreateTopicsRequest.Config(TopicProperties.CLEANUP_POLICY.name(), "delete"),
+                        new CreateTopicsRequest.Config(TopicProperties.BACKUP.name(), "true"),
+                        new CreateTopicsRequest.Config(TopicProperties.REMOTE_STORAGE.name(), String.valueOf(tiered))))
+                .build();
+        return TopicRestore.create(
+                controller, topic, new ClusterRestoreRecord(id, sourceMark(), saved.partitions()), validateOnly);
+    }
+
+    private static RescueTopicResponse respond(boolean existed, List<RestorePoint> bases) {
+        return RescueTopicResponse.builder()
+                .existed(existed)
+                .partitions(bases.stream()
+                        .map(base -> new Partition(
+                                base.startOffset(),
+                                base.endOffset(),
+                                base.maxTimestamp(),
+                                base.bytes(),
+                                base.problems(),
+                                PartitionRescue.gaps(base)))
+                        .toList())
+                .build();
+    }
+}

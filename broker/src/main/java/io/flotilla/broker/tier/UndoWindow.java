@@ -1,0 +1,218 @@
+package io.flotilla.broker.tier;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.generation.SavedGeneration;
+import io.flotilla.broker.tier.undo.DeletedRange;
+import io.flotilla.broker.tier.undo.DeletedRange.Cause;
+import io.flotilla.broker.tier.undo.UndoList;
+import io.flotilla.broker.tier.undo.Undoable;
+import io.flotilla.log.remote.Generation;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.wire.format.FormatGate;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a partition's {@link UndoList}. The other jobs add records to it before they drop them from the backup, and spare the objects
+ * that it names. As a job, it removes the ranges whose delay has ended.
+ *
+ * <p>Each change and each sweep reads the list from the store, because a save that failed may have taken effect.
+ */
+final class UndoWindow implements Job {
+    /** A rescue that finds a range at the last moment has this long to borrow its objects, or a tenth of a short delay. */
+    private static final long MAX_GRACE_MS = 60_000;
+
+    private final Leadership leader;
+    private final TierServices services;
+    private final Runnable sweepCopies;
+
+    /** As last read or saved; null before that. */
+    private @Nullable UndoList list;
+
+    private long saves;
+    private long nextCheckMs = Long.MIN_VALUE;
+
+    /** The store has lost the ranges that were deleted up to this time, as to a lifecycle rule. */
+    private long lostUntilMs;
+
+    /** The tiered records below this offset need no further range; -1 if this term does not know yet. */
+    private long notedOffset = -1;
+
+    /** @param sweepCopies makes the {@link CopySweep} due */
+    UndoWindow(Leadership leader, TierServices services, Runnable sweepCopies) {
+        this.leader = leader;
+        this.services = services;
+        this.sweepCopies = sweepCopies;
+    }
+
+    /** Keeps the records that a copy loses when the next one replaces it. */
+    CompletableFuture<Void> keepReplaced(Generation saved, SavedGeneration next) {
+        Generation kept = next.generation();
+        long startOffset = next.exists() ? kept.startOffset() : leader.log().logStartOffset();
+        List<RemoteObject> rest = saved.from(startOffset).objects();
+        boolean isReplaced = !rest.isEmpty() && !kept.objects().contains(rest.get(0));
+        if (!next.exists() && !settings().enabled()) {
+            return keep(DeletedRange.of(nowMs(), Cause.SWITCHED_OFF, saved, saved.endOffset()));
+        }
+        return keep(DeletedRange.of(nowMs(), Cause.LOG_START, saved, startOffset))
+                .thenCompose(nothing -> isReplaced && leader.log().backup().isCompactedFrom(startOffset)
+                        ? keep(DeletedRange.of(nowMs(), Cause.COMPACTION, saved.from(startOffset), saved.endOffset()))
+                        : completedFuture(null));
+    }
+
+    /** Keeps the tiered records that the log start has passed. */
+    CompletableFuture<Void> keepExpired() {
+        Manifest manifest = leader.log().manifest();
+        long start = leader.log().logStartOffset();
+        LongFunction<DeletedRange> since = from -> DeletedRange.of(nowMs(), Cause.LOG_START, manifest, from, start);
+        boolean mustAsk = notedOffset < 0 && isWanted(since.apply(0));
+        return (mustAsk ? call(this::savedStartOffset) : completedFuture(notedOffset))
+                .thenCompose(from -> keep(since.apply(from)))
+                .thenRun(() -> notedOffset = start);
+    }
+
+    private long savedStartOffset(ObjectStore store) throws IOException {
+        try {
+            return new Backups(store).partition(leader.origin()).logStartOffset();
+        } catch (CorruptObjectException e) {
+            return 0;
+        }
+    }
+
+    /** Keeps all tiered records, before the manifest forgets them. */
+    CompletableFuture<Void> keepDiscarded() {
+        return keepExpired()
+                .thenCompose(nothing -> keep(DeletedRange.of(
+                        nowMs(), Cause.SWITCHED_OFF, leader.log().manifest(), notedOffset, Long.MAX_VALUE)));
+    }
+
+    private boolean isWanted(DeletedRange range) {
+        return isSupported() && !range.isEmpty() && settings().delaysDeletion(range.tiered());
+    }
+
+    private CompletableFuture<Void> keep(DeletedRange range) {
+        return isWanted(range)
+                ? read().thenCompose(found -> save(found.plus(range, settings().deleteDelayMs())))
+                : completedFuture(null);
+    }
+
+    /** Returns the keys that neither the undo list nor a borrower needs. */
+    CompletableFuture<List<String>> unneeded(List<String> keys) {
+        return keys.isEmpty() ? completedFuture(keys) : read().thenCompose(found -> unneeded(keys, found));
+    }
+
+    private CompletableFuture<List<String>> unneeded(List<String> keys, UndoList kept) {
+        return call(store -> {
+            Set<String> needed = services.loans(store).lentKeys(leader.origin());
+            kept.keys().forEach(needed::add);
+            return keys.stream().filter(key -> !needed.contains(key)).toList();
+        });
+    }
+
+    List<Undoable> undoable() {
+        long nowMs = nowMs();
+        return Undoable.merge(Objects.requireNonNullElse(list, UndoList.EMPTY).ranges().stream()
+                .filter(range -> range.deletedMs() > lostUntilMs)
+                .map(range -> Undoable.of(
+                        leader.replica().topic(),
+                        range.cause().label(),
+                        range.deletedMs(),
+                        settings().deleteDelayMs()))
+                .filter(each -> each.untilMs() > nowMs));
+    }
+
+    @Override
+    public String action() {
+        return "update its list of deleted records";
+    }
+
+    @Override
+    public boolean isDue() {
+        return list == null
+                ? isSupported()
+                : !list.ranges().isEmpty()
+                        && (services.elapsedMs() >= nextCheckMs
+                                || isOver(list.ranges().get(0)));
+    }
+
+    private boolean isOver(DeletedRange range) {
+        long delayMs = settings().deleteDelayMs();
+        return nowMs() - range.deletedMs() - Math.min(delayMs / 10, MAX_GRACE_MS) >= delayMs
+                && !leader.replica().isCleanupPaused();
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        return read().thenCompose(found -> {
+            UndoList rest = found.retain(range -> !isOver(range));
+            if (rest.ranges().size() == found.ranges().size()) {
+                return call(found::lostUntilMs).thenAccept(lostMs -> {
+                    lostUntilMs = lostMs;
+                    nextCheckMs = services.elapsedMs() + services.settings().sweepIntervalMs();
+                });
+            }
+            return unneeded(unlistedTieredKeys(found), rest)
+                    .thenCompose(
+                            keys -> services.store().delete(leader.replica().loop(), keys))
+                    .thenCompose(count -> save(rest))
+                    .thenRun(sweepCopies);
+        });
+    }
+
+    /** The {@link Sweep} would find these only by listing the whole partition, and spares those from before a forced recovery. */
+    private List<String> unlistedTieredKeys(UndoList found) {
+        Manifest manifest = leader.log().manifest();
+        return found.retain(DeletedRange::tiered)
+                .objects()
+                .filter(object -> object.origin().equals(leader.origin()) && object.term() <= leader.term())
+                .filter(object -> !manifest.find(object.baseOffset()).equals(Optional.of(object)))
+                .map(RemoteObject::key)
+                .distinct()
+                .toList();
+    }
+
+    private CompletableFuture<UndoList> read() {
+        return call(store -> UndoList.read(store, leader.origin())).thenApply(found -> list = found);
+    }
+
+    private CompletableFuture<Void> save(UndoList next) {
+        Revision revision = new Revision(leader.term(), ++saves);
+        return call(store -> {
+                    next.save(store, leader.origin(), revision);
+                    return next;
+                })
+                .thenAccept(saved -> list = saved);
+    }
+
+    private <T> CompletableFuture<T> call(StoreCalls.Call<T> call) {
+        return services.store().run(leader.replica().loop(), store -> {
+            leader.requireCurrent();
+            return call.run(store);
+        });
+    }
+
+    private boolean isSupported() {
+        return services.metadata().image().features().allows(FormatGate.UNDO_LISTS);
+    }
+
+    private Tiering settings() {
+        return leader.replica().config().tiering();
+    }
+
+    private long nowMs() {
+        return services.environment().clock().millis();
+    }
+}

@@ -1,0 +1,96 @@
+package io.flotilla.broker.tier.undo;
+
+import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The deleted ranges of one partition whose objects must stay in the store. Immutable; methods that take the store block.
+ *
+ * @param ranges in the order of their deletion
+ */
+public record UndoList(List<DeletedRange> ranges) {
+    public static final UndoList EMPTY = new UndoList(List.of());
+
+    /** Moves of the log start merge into about this many ranges per delay, however often a client trims. */
+    private static final int PERIODS = 100;
+
+    public static UndoList read(ObjectStore store, Origin origin) throws IOException {
+        try {
+            return new Folders(store).newest(folder(origin), UndoList::decode).orElse(EMPTY);
+        } catch (CorruptObjectException e) {
+            throw new CorruptObjectException(
+                    folder(origin),
+                    "lists deleted records and is unreadable. Put it back, or delete it to give them up: "
+                            + e.getMessage());
+        }
+    }
+
+    /** Throws {@link IllegalArgumentException} or {@link IndexOutOfBoundsException} for a malformed list. */
+    public static UndoList decode(ByteBuf in) {
+        List<DeletedRange> ranges = new ArrayList<>();
+        while (in.isReadable()) {
+            ranges.add(DeletedRange.read(in));
+        }
+        return new UndoList(ranges);
+    }
+
+    public void save(ObjectStore store, Origin origin, Revision revision) throws ObjectStoreException {
+        new Folders(store).save(folder(origin), revision, out -> ranges.forEach(range -> range.write(out)));
+    }
+
+    /** The prefix under which {@link #save} writes. */
+    public static String folder(Origin origin) {
+        return Origin.topicPrefix(origin.clusterId(), origin.topicId()) + "undo/" + origin.partition() + "/";
+    }
+
+    public UndoList plus(DeletedRange range, long delayMs) {
+        List<DeletedRange> more = new ArrayList<>(ranges);
+        int last = more.size() - 1;
+        if (last >= 0 && more.get(last).isContinuedBy(range, Math.max(1, delayMs / PERIODS))) {
+            more.set(last, more.get(last).plus(range));
+        } else {
+            more.add(range);
+        }
+        return new UndoList(more);
+    }
+
+    /** The time of the last of the oldest ranges whose newest objects are missing, or 0. */
+    public long lostUntilMs(ObjectStore store) throws ObjectStoreException {
+        long lostMs = 0;
+        for (DeletedRange range : ranges) {
+            try {
+                store.get(range.keys().reduce((older, newer) -> newer).orElseThrow(), 0, 1);
+                break;
+            } catch (ObjectStoreException e) {
+                if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
+                    throw e;
+                }
+                lostMs = range.deletedMs();
+            }
+        }
+        return lostMs;
+    }
+
+    public UndoList retain(Predicate<DeletedRange> kept) {
+        return new UndoList(ranges.stream().filter(kept).toList());
+    }
+
+    public Stream<RemoteObject> objects() {
+        return ranges.stream().flatMap(range -> range.objects().stream());
+    }
+
+    public Stream<String> keys() {
+        return ranges.stream().flatMap(DeletedRange::keys);
+    }
+}

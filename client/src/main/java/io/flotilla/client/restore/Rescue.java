@@ -1,0 +1,110 @@
+package io.flotilla.client.restore;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
+import io.flotilla.client.Uuids;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
+import io.flotilla.wire.message.RescueTopicRequest;
+import io.flotilla.wire.message.RescueTopicResponse;
+import io.flotilla.wire.message.RestoreTopicResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores a topic under a new name, beside the original and without groups' offsets. It reports through its {@link Restore}. Methods
+ * throw {@link ClientException}.
+ *
+ * @param withDeleted also the deleted records that the store still keeps
+ */
+public record Rescue(Restore restore, String newName, boolean withDeleted) {
+    /**
+     * Chooses the source, and prefers this cluster's own topics.
+     *
+     * @param from the id of a cluster, backup or topic; null if only one topic may match
+     */
+    public Topic choose(String name, @Nullable String from) {
+        if (!FormatGate.UNDO_LISTS.isOpenAt(restore.saved.formatVersion())) {
+            throw ClientException.fatal("--as needs a cluster at format version " + FormatGate.UNDO_LISTS.since());
+        } else if (restore.options.beforeRecovery()) {
+            throw ClientException.fatal("--as and --before-recovery exclude each other");
+        }
+        List<Topic> found = SavedTopics.preferring(
+                SavedTopics.read(restore.client, true).topics().stream()
+                        .filter(topic -> topic.name().equals(name))
+                        .filter(topic -> Source.of(topic).matches(from)
+                                || Uuids.text(topic.topicId()).equals(from))
+                        .toList(),
+                Topic::own);
+        if (found.isEmpty()) {
+            throw ClientException.fatal("the object store has no topic " + name + (from == null ? "" : " of " + from)
+                    + "; `flotilla backup status` shows what is saved");
+        } else if (found.size() > 1) {
+            throw ClientException.fatal("the object store has several topics " + name + "; choose one with --from:"
+                    + found.stream().map(Rescue::line).collect(Collectors.joining()));
+        }
+        return found.get(0);
+    }
+
+    private static String line(Topic topic) {
+        return "\n  " + Uuids.text(topic.topicId()) + "  of "
+                + (topic.own() ? "this cluster" : "cluster " + topic.clusterId())
+                + (topic.deletedMs() == 0 ? "" : ", deleted " + Instant.ofEpochMilli(topic.deletedMs()));
+    }
+
+    /** Creates the topic, and waits until the brokers serve it. */
+    public Restore.Result run(Topic source) {
+        RescueTopicResponse response = ask(source, restore.options.dryRun());
+        if (!restore.options.dryRun()) {
+            restore.problems().addAll(new LeaderWait(restore.client, restore.progress).await(List.of(newName)));
+            // Only a download finds corrupt objects.
+            restore.attempt(() -> ask(source, true));
+        }
+        List<RestoreTopicResponse.Partition> partitions = response.partitions().stream()
+                .map(each -> RestoreTopicResponse.Partition.builder()
+                        .startOffset(each.startOffset())
+                        .endOffset(each.endOffset())
+                        .maxTimestamp(each.maxTimestamp())
+                        .bytes(each.bytes())
+                        .build())
+                .toList();
+        return new Restore.Result(source, response.existed(), partitions, List.of());
+    }
+
+    private RescueTopicResponse ask(Topic source, boolean dryRun) {
+        KafkaClient client = restore.client;
+        RescueTopicRequest request = new RescueTopicRequest(
+                source.name(),
+                source.clusterId(),
+                source.topicId(),
+                newName,
+                withDeleted,
+                Objects.requireNonNullElse(restore.options.replicationFactor(), (short) -1),
+                dryRun);
+        RescueTopicResponse rescued = client.retrying(() -> {
+            RescueTopicResponse response = client.call(request, RescueTopicResponse.class);
+            if (response.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                throw ClientException.fatal(String.valueOf(response.errorMessage()));
+            }
+            client.check(
+                    response.errorCode(),
+                    "restoring topic " + source.name() + " as " + newName,
+                    response.errorMessage(),
+                    Operation.ALTER.onCluster());
+            return response;
+        });
+        for (int number = 0; number < rescued.partitions().size(); number++) {
+            String name = newName + "-" + number + ": ";
+            rescued.partitions().get(number).problems().forEach(problem -> restore.problems()
+                    .add(name + problem));
+            rescued.partitions().get(number).warnings().forEach(warning -> restore.warnings()
+                    .add(name + warning));
+        }
+        return rescued;
+    }
+}

@@ -1,0 +1,109 @@
+package io.flotilla.sim.oracles;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.tier.undo.DeletedRange;
+import io.flotilla.broker.tier.undo.UndoList;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.sim.world.SimWorld;
+import io.flotilla.wire.format.FormatGate;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Checks the delay of deletions in the store. A committed tiered object goes only by way of the undo list, and no object on that list goes
+ * before its time, even by the fastest clock of the run.
+ */
+@NullMarked
+final class UndoOracle {
+    private static final class Truth {
+        final Origin origin;
+        final String listPrefix;
+        /** Tiered objects that a manifest has named. */
+        final Set<ObjectName> committed = new HashSet<>();
+        /** By key, when an undo list first said that its records were deleted. */
+        final Map<String, Long> deletedMs = new HashMap<>();
+
+        long manifestIndex;
+        /** The shortest that a leader has had. */
+        long delayMs = Long.MAX_VALUE;
+
+        Truth(Origin origin) {
+            this.origin = origin;
+            this.listPrefix = UndoList.folder(origin);
+        }
+    }
+
+    private final SimWorld world;
+    private final SimObjectStore store;
+    private final Map<PartitionId, Truth> truths = new LinkedHashMap<>();
+    private final Set<UUID> deletedTopics = new HashSet<>();
+    private long maxClockLeadMs = Long.MIN_VALUE;
+
+    UndoOracle(SimWorld world, SimObjectStore store) {
+        this.world = world;
+        this.store = store;
+        store.afterPut(
+                key -> live().filter(truth -> key.startsWith(truth.listPrefix)).forEach(this::readList));
+        store.beforeDelete(key -> ObjectName.parse(key.substring(key.lastIndexOf('/') + 1))
+                .ifPresent(name -> live().forEach(truth -> checkDeletion(truth, key, name))));
+    }
+
+    private Stream<Truth> live() {
+        return truths.values().stream().filter(truth -> !deletedTopics.contains(truth.origin.topicId()));
+    }
+
+    void deleted(Collection<UUID> topicIds) {
+        deletedTopics.addAll(topicIds);
+    }
+
+    /** The replica's loop has run. */
+    void look(SimBroker machine, Replica replica) {
+        maxClockLeadMs = Math.max(maxClockLeadMs, machine.process().millis() - world.now() / SimWorld.MILLIS);
+        if (!replica.isLeading() || BackupMode.isExcluded(replica.topic())) {
+            return;
+        }
+        MetadataImage image = machine.broker().image();
+        Truth truth = truths.computeIfAbsent(
+                replica.id(), id -> new Truth(new Origin(image.clusterId(), id.topicId(), id.partition())));
+        long delayMs = image.features().allows(FormatGate.UNDO_LISTS)
+                ? replica.config().tiering().deleteDelayMs()
+                : 0;
+        truth.delayMs = Math.min(truth.delayMs, delayMs);
+        Manifest manifest = replica.log().manifest();
+        if (manifest.index() > truth.manifestIndex) {
+            truth.manifestIndex = manifest.index();
+            manifest.from(replica.log().logStartOffset()).forEach(object -> truth.committed.add(object.name()));
+        }
+    }
+
+    private void readList(Truth truth) {
+        for (DeletedRange range :
+                store.inspect(objects -> UndoList.read(objects, truth.origin)).ranges()) {
+            range.keys().forEach(key -> truth.deletedMs.putIfAbsent(key, range.deletedMs()));
+        }
+    }
+
+    private void checkDeletion(Truth truth, String key, ObjectName name) {
+        Long deletedMs = truth.deletedMs.get(key);
+        boolean isEarly = deletedMs == null
+                ? truth.committed.contains(name)
+                : world.now() / SimWorld.MILLIS + maxClockLeadMs - deletedMs < truth.delayMs;
+        if (isEarly && truth.delayMs > 0) {
+            world.fail("object " + key + " is deleted before the delay of " + truth.delayMs + " ms has passed", null);
+        }
+    }
+}
