@@ -1,5 +1,5 @@
 # Creates a topic under a new name from what the object store holds of another, which may still exist. Repeating it changes nothing.
-# Answered by the metadata leader. Needs ALTER on the cluster, READ on the source, and CREATE on the new topic.
+# Answered by the metadata leader. Needs ALTER on the cluster, and READ on the source.
 api 32130 RescueTopic versions 0 flexible 0+
 request
   name               string        # of the source

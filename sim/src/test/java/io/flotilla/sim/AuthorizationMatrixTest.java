@@ -98,7 +98,11 @@ class AuthorizationMatrixTest {
                 .filter(row -> row.toString().equals("AlterShareGroupOffsets"))
                 .forEach(row -> ask(client(row.rights(), List.of()), row, new Target(AclCluster.TOPIC, id), 0));
         SimClient client = client(
-                List.of(RequiredRights.group(Operation.ALL), RequiredRights.transaction(Operation.ALL)), List.of());
+                List.of(
+                        RequiredRights.group(Operation.ALL),
+                        RequiredRights.transaction(Operation.ALL),
+                        new Right(Operation.ALTER, ResourceType.CLUSTER)),
+                List.of());
         for (Row row : RequiredRights.all()) {
             if (row.rights().stream().anyMatch(right -> right.type() == ResourceType.TOPIC)) {
                 for (int version : row.versions()) {

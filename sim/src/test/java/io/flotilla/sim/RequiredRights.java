@@ -717,8 +717,7 @@ final class RequiredRights {
                                 .newName(topic.name())
                                 .build(),
                         cluster(ALTER),
-                        topic(READ),
-                        topic(CREATE)),
+                        topic(READ)),
                 row(
                         "RestoreCluster",
                         (topic, version) -> RestoreClusterRequest.builder().build(),

@@ -79,10 +79,9 @@ public record RescueTopicHandler(
     }
 
     private void checkRights(Permissions permissions, String source, String target) {
-        if (!permissions.check(Operation.READ, ResourceType.TOPIC, source) || !permissions.checkCreateTopic(target)) {
+        if (!permissions.check(Operation.READ, ResourceType.TOPIC, source)) {
             throw new ApiException(
-                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                    "This needs READ on topic '%s' and CREATE on topic '%s'".formatted(source, target));
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED, "This needs READ on topic '%s'".formatted(source));
         }
         String reader = authorizer == null ? null : authorizer.furtherReader(source, target);
         if (reader != null) {
