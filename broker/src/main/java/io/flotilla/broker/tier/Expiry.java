@@ -59,11 +59,10 @@ final class Expiry implements Job {
         // A restore fails if the saved manifest names deleted objects. But a full store, which refuses the save, needs
         // the deletion.
         CompletableFuture<?> saved = backup.isDue() ? backup.run() : CompletableFuture.completedFuture(null);
-        return saved.handle(
-                        (result, failure) -> failure == null || Futures.cause(failure) instanceof ObjectStoreException
-                                ? undo.keepExpired()
-                                : CompletableFuture.<Void>failedFuture(failure))
-                .thenCompose(kept -> kept)
+        return saved.exceptionallyCompose(failure -> Futures.cause(failure) instanceof ObjectStoreException
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure))
+                .thenCompose(nothing -> undo.keepExpired())
                 .thenCompose(nothing -> delete(expired))
                 .thenCompose(count -> leader.commit(deleted));
     }

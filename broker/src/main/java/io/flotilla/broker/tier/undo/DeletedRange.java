@@ -26,7 +26,10 @@ public record DeletedRange(
         boolean tiered,
         List<RemoteObject> objects,
         List<EpochStart> epochs) {
-    /** Why records left. The store keeps the ordinal. */
+    /** The store has a cause as its index here. */
+    private static final List<Cause> CODES = List.of(Cause.LOG_START, Cause.COMPACTION, Cause.SWITCHED_OFF);
+
+    /** Why records left. */
     public enum Cause {
         LOG_START("trim or retention"),
         COMPACTION("compaction"),
@@ -105,7 +108,7 @@ public record DeletedRange(
 
     void write(ByteBuf out) {
         out.writeLong(deletedMs)
-                .writeByte(cause.ordinal())
+                .writeByte(CODES.indexOf(cause))
                 .writeLong(startOffset)
                 .writeLong(endOffset)
                 .writeBoolean(tiered);
@@ -116,7 +119,7 @@ public record DeletedRange(
     static DeletedRange read(ByteBuf in) {
         return new DeletedRange(
                 in.readLong(),
-                Cause.values()[in.readByte()],
+                CODES.get(in.readByte()),
                 in.readLong(),
                 in.readLong(),
                 in.readBoolean(),
