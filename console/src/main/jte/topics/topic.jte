@@ -18,6 +18,8 @@
         <strong>Iceberg table <span class="mono">${model.table().name()}</span>:</strong> ${model.table().lag()}.
         @if(model.table().problem() != null)<br>Delayed: ${model.table().problem()}@endif
         @if(model.table().gap() != null)<br>Gap: ${model.table().gap()}.@endif
+        @if(model.table().errors() != null)<br>Error rows: ${model.table().errors()}.@endif
+        @if(model.table().upkeepProblem() != null)<br>Upkeep delayed: ${model.table().upkeepProblem()}@endif
       </p>
     @endif
     @if(model.isTiered() || model.rules().isProtected())

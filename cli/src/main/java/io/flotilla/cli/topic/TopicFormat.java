@@ -59,6 +59,12 @@ record TopicFormat(
         if (table.gap() != null) {
             out.println("  Gap: " + table.gap());
         }
+        if (table.errors() != null) {
+            out.println("  Error rows: " + table.errors());
+        }
+        if (table.upkeepProblem() != null) {
+            out.println("  Upkeep delayed: " + Escapes.line(table.upkeepProblem()));
+        }
     }
 
     static Map<String, Object> fields(IcebergTable table) {
@@ -67,7 +73,9 @@ record TopicFormat(
                 "lagRecords", table.lagRecords(),
                 "lagMs", table.lagMs(),
                 "skippedOffsets", table.skippedOffsets(),
-                "problem", table.problem());
+                "problem", table.problem(),
+                "errorRows", table.errorRows(),
+                "upkeepProblem", table.upkeepProblem());
     }
 
     Map<String, Object> fields() {

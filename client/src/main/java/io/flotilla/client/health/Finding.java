@@ -89,6 +89,11 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         TABLE_GAP(
                 Severity.WARNING,
                 "The table continues after the gap, and the broker's log names the offsets. This finding ends after a day."),
+        TABLE_ERROR_ROWS(
+                Severity.WARNING,
+                "Fix the producer or the schema; see docs/reference/iceberg-tables.md. This finding ends after an hour."),
+        TABLE_UPKEEP_DELAYED(
+                Severity.WARNING, "Rows still arrive, and the brokers keep retrying; see docs/develop/iceberg.md."),
         BROKER_BLOCKED(Severity.WARNING, "See docs/operate/balancing.md."),
         NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param lagMs the table has every stable record that is older
  * @param gapAgeMs since the table last skipped offsets
  * @param problem why the table is delayed; null if it is not
+ * @param errorRows rows whose value could not be fully decoded
+ * @param errorAgeMs since the table last got such a row
+ * @param upkeepProblem why its upkeep is delayed; null if it is not
  */
 public record IcebergTable(
         String topic,
@@ -27,7 +30,10 @@ public record IcebergTable(
         @Nullable Long lagMs,
         @Nullable Long skippedOffsets,
         @Nullable Long gapAgeMs,
-        @Nullable String problem) {
+        @Nullable String problem,
+        @Nullable Long errorRows,
+        @Nullable Long errorAgeMs,
+        @Nullable String upkeepProblem) {
     public static final String MODE = "iceberg.mode";
 
     /** Whether a topic with this value of {@link #MODE} has a table. */
@@ -61,7 +67,10 @@ public record IcebergTable(
                         known(table.lagMs()),
                         known(table.skippedOffsets()),
                         known(table.gapAgeMs()),
-                        table.problem().isEmpty() ? null : table.problem()))
+                        table.problem().isEmpty() ? null : table.problem(),
+                        known(table.errorRows()),
+                        known(table.errorAgeMs()),
+                        table.upkeepProblem().isEmpty() ? null : table.upkeepProblem()))
                 .toList();
     }
 
@@ -79,6 +88,14 @@ public record IcebergTable(
             text.add("complete as of " + Amounts.duration(Duration.ofMillis(lagMs)) + " ago");
         }
         return text.toString();
+    }
+
+    /** Describes the table's error rows in a clause; null if it has none. */
+    public @Nullable String errors() {
+        return errorRows == null || errorAgeMs == null
+                ? null
+                : "%s could not be fully decoded, most recently %s ago; the column _error says why"
+                        .formatted(Amounts.count(errorRows, "record"), Amounts.duration(Duration.ofMillis(errorAgeMs)));
     }
 
     /** Describes the table's gaps in a clause; null if it has none. */

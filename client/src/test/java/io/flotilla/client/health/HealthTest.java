@@ -57,11 +57,13 @@ class HealthTest {
     }
 
     @Test
-    void aTableIsReportedWhileDelayedAndForADayAfterAGap() {
-        tables.add(new IcebergTable("old", "lake.old", 5L, 1_000L, 3L, 90_000_000L, null));
+    void aTableIsReportedWhileDelayedAndForAWhileAfterAGapOrAnErrorRow() {
+        tables.add(new IcebergTable("old", "lake.old", 5L, 1_000L, 3L, 90_000_000L, null, 2L, 4_000_000L, null));
         assertThat(kinds(partition(1, "123", "123", 1))).isEmpty();
-        tables.add(new IcebergTable("orders", "lake.orders", null, null, 3L, 1_000L, "Connection refused"));
-        assertThat(kinds(partition(1, "123", "123", 1))).containsExactly(Kind.TABLE_DELAYED, Kind.TABLE_GAP);
+        tables.add(new IcebergTable(
+                "orders", "lake.orders", null, null, 3L, 1_000L, "Connection refused", 2L, 1_000L, "Forbidden"));
+        assertThat(kinds(partition(1, "123", "123", 1)))
+                .containsExactly(Kind.TABLE_DELAYED, Kind.TABLE_GAP, Kind.TABLE_ERROR_ROWS, Kind.TABLE_UPKEEP_DELAYED);
     }
 
     @Test
