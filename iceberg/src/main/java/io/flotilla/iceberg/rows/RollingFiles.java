@@ -26,6 +26,12 @@ final class RollingFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RollingFiles.class);
     private static final int MAX_ROW_GROUPS = 16;
     private static final int SIZE_CHECKS_PER_ROW_GROUP = 16;
+    /** Their values are mostly unique or repeat in runs, so compression does a dictionary's work for less CPU. */
+    private static final List<String> WITHOUT_DICTIONARY = List.of(
+            TableLayout.OFFSET,
+            TableLayout.VALUE,
+            TableLayout.KAFKA + ".timestamp",
+            TableLayout.KAFKA + ".headers.list.element.value");
 
     /** What all rows of a file have in common. */
     record Destination(Schema schema, PartitionSpec spec, StructLike partition) {}
@@ -126,11 +132,7 @@ final class RollingFiles {
         OutputFile output = file.encryptingOutputFile();
         locations.add(output.location());
         ParquetAppender appender = new ParquetAppender(
-                output,
-                to.schema(),
-                MetricsConfig.forTable(table),
-                List.of(TableLayout.OFFSET, TableLayout.VALUE),
-                memoryBytes);
+                output, to.schema(), MetricsConfig.forTable(table), WITHOUT_DICTIONARY, memoryBytes);
         return new OpenFile(
                 appender,
                 new DataWriter<>(

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The type tables of {@code docs/reference/iceberg-tables.md}, from a payload to a stored row. */
 class TypeMappingTest {
@@ -109,6 +110,7 @@ class TypeMappingTest {
             {'anyOf':[{'properties':{'a':{'const':1}}},{'properties':{'b':{}}}]} | {'b':[]} | struct<a: long, b: string> | (null, [])
             {'type':'object','additionalProperties':{'properties':{'Value':{}}}} | {'a':{'Value':1}} | map<string, struct<value: string>> | {a=(1)}
             {'type':'array','items':{'properties':{'a':{'type':'integer'}}}} | [{'a':1},{},null] | list<struct<a: long>> | [(1), (null), null]
+            {'properties':{'a':{'type':'array'},'ab':{},'b':{}}} | {'ab':1,'x':[{}],'a':{'b':0},'b':2} | struct<a: list<string>, ab: string, b: string> | (null, 1, 2) +bytes field f.a: the value is not an array
             {'$ref':'#'} | {'f':{}} | string | {'f':{}}
             {'type':'string','format':'date-time'} | '1970-01-01T00:00:01.000+0000' | timestamptz | 1000000
             {'type':'string','format':'date-time'} | '1970-01-01 00:00:01+00' | timestamptz | 1000000
@@ -128,6 +130,29 @@ class TypeMappingTest {
                 value,
                 column,
                 stored);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'a':null,'a':1}",
+                "{'x':1,'x':1}",
+                "{'m':{'k':1,'k':1}}",
+                "{'x':{'k':1,'k':1}}",
+                "{'a':1",
+                "{'l':[1",
+                "{'a':1]",
+                "{'a':1,}",
+                "{'a':1}2",
+                ""
+            })
+    void malformedJsonFillsNoColumn(String value) throws Exception {
+        table.add(
+                table.register(
+                        SchemaType.JSON,
+                        "{'properties':{'a':{},'l':{'type':'array'},'m':{'type':'object','additionalProperties':{'type':'integer'}}}}"),
+                value);
+        assertThat(table.values()).singleElement().asString().startsWith("+bytes Cannot read the value as JSON");
     }
 
     private void check(SchemaId id, String value, String column, String stored) throws Exception {

@@ -9,10 +9,11 @@ import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
 import io.flotilla.schemas.model.SchemaType;
 import io.flotilla.schemas.model.TypedReader;
+import io.flotilla.schemas.text.JsonCursor;
 import io.flotilla.schemas.text.JsonText;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -126,20 +127,22 @@ public final class JsonSchema implements Schema {
         return value.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    JsonNode read(ByteBuffer payload) throws InvalidDataException {
+    private JsonNode read(ByteBuffer payload) throws InvalidDataException {
+        return read(payload, JsonCursor::tree);
+    }
+
+    <T> T read(ByteBuffer payload, JsonCursor.Reader<T> reader) throws InvalidDataException {
         if (payload.remaining() > limits.maxDecodedChars()) {
             throw new InvalidDataException(
                     "The JSON has " + payload.remaining() + " bytes; the limit is " + limits.maxDecodedChars());
         }
-        try {
-            return JsonText.readData(
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(payload.duplicate())
-                            .toString(),
-                    limits.maxDepth());
-        } catch (CharacterCodingException e) {
+        byte[] bytes = new byte[payload.remaining()];
+        payload.get(payload.position(), bytes);
+        // Faster than a strict decoder. Malformed bytes become the replacement character.
+        String json = new String(bytes, StandardCharsets.UTF_8);
+        if (json.indexOf('\uFFFD') >= 0 && !Arrays.equals(json.getBytes(StandardCharsets.UTF_8), bytes)) {
             throw new InvalidDataException("The payload is not UTF-8");
         }
+        return JsonCursor.read(json, limits.maxDepth(), reader);
     }
 }

@@ -2,6 +2,8 @@ package io.flotilla.schemas.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flotilla.schemas.json.Written.Kind;
 import io.flotilla.schemas.model.ConnectType;
@@ -12,6 +14,7 @@ import io.flotilla.schemas.model.Timestamp;
 import io.flotilla.schemas.model.TypedReader;
 import io.flotilla.schemas.model.TypedValue;
 import io.flotilla.schemas.model.TypedValue.Unfit;
+import io.flotilla.schemas.text.JsonCursor;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.ByteBuffer;
@@ -20,6 +23,8 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,22 +41,24 @@ final class TypedJson extends TypedReader {
     private static final int DOUBLE_DIGITS = 15;
 
     private final JsonSchema schema;
+    private final @Nullable String name;
     private final Budget budget = new Budget(MAX_STEPS);
-    private final Mapping<JsonNode> asText =
-            new Mapping<>(Scalar.STRING, value -> isAbsent(value) ? null : text(value.toString()));
-    private final Mapping<JsonNode> root;
+    private final Mapping<JsonCursor> asText =
+            expecting("JSON", value -> true, Scalar.STRING, value -> text(value.toString()));
+    private final Mapping<JsonCursor> root;
 
     TypedJson(JsonSchema schema, Node root) {
         this.schema = schema;
+        this.name = schema.name();
         this.root = rootMapping(root);
     }
 
     @Override
     public TypedValue read(ByteBuffer payload) throws InvalidDataException {
-        return convert(root, schema.name(), schema.read(payload), true);
+        return schema.read(payload, in -> convert(root, name, in, true));
     }
 
-    private Mapping<JsonNode> rootMapping(Node node) {
+    private Mapping<JsonCursor> rootMapping(Node node) {
         try {
             return mapping(List.of(node));
         } catch (Budget.Exhausted tooIntricate) {
@@ -60,7 +67,7 @@ final class TypedJson extends TypedReader {
     }
 
     /** Maps a value that any of the subschemas may describe. */
-    private Mapping<JsonNode> mapping(List<Node> nodes) {
+    private Mapping<JsonCursor> mapping(List<Node> nodes) {
         Set<Node> parts = new LinkedHashSet<>();
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
         for (Node node : nodes) {
@@ -74,13 +81,18 @@ final class TypedJson extends TypedReader {
             kinds.remove(Kind.INTEGER);
         }
         ConnectType connect = connectType(parts);
-        Mapping<JsonNode> plain = plain(kinds, parts);
+        Mapping<JsonCursor> plain = plain(kinds, parts);
         if (kinds.size() != 1) {
             return plain;
         }
         // The converter declares a decimal as a number, but writes base64 by default.
         return connect.name().equals(ConnectType.DECIMAL)
-                ? annotated(plain, connect, value -> value.isNumber() ? value.decimalValue() : value.textValue())
+                ? annotated(
+                        plain,
+                        connect,
+                        in -> in.lastTree().isNumber()
+                                ? in.lastTree().decimalValue()
+                                : in.lastTree().textValue())
                 : annotated(plain, connect);
     }
 
@@ -101,7 +113,7 @@ final class TypedJson extends TypedReader {
                 parameters);
     }
 
-    private Mapping<JsonNode> plain(Set<Kind> kinds, Set<Node> parts) {
+    private Mapping<JsonCursor> plain(Set<Kind> kinds, Set<Node> parts) {
         if (kinds.size() != 1) {
             return kinds.isEmpty() && parts.stream().anyMatch(part -> part.has("properties")) ? object(parts) : asText;
         }
@@ -148,7 +160,7 @@ final class TypedJson extends TypedReader {
         return kinds;
     }
 
-    private Mapping<JsonNode> string(Set<Node> parts) {
+    private Mapping<JsonCursor> string(Set<Node> parts) {
         List<String> formats = parts.stream()
                 .filter(part -> part.has("type") && Written.kindsOf(part).contains(Kind.STRING))
                 .map(part -> part.json.path("format").asText())
@@ -167,21 +179,21 @@ final class TypedJson extends TypedReader {
         };
     }
 
-    private Mapping<JsonNode> array(Set<Node> parts) {
+    private Mapping<JsonCursor> array(Set<Node> parts) {
         boolean isTuple = parts.stream()
                 .anyMatch(part -> part.has("prefixItems") || part.get("items").isArray());
-        Mapping<JsonNode> element = isTuple ? asText : mapping(children(parts, "items"));
-        return expecting("an array", JsonNode::isArray, new DataType.ListOf(element.type()), array -> {
-            count(array.size());
-            List<@Nullable Object> list = new ArrayList<>(array.size());
-            for (JsonNode item : array) {
-                list.add(element.read(item));
+        Mapping<JsonCursor> element = isTuple ? asText : mapping(children(parts, "items"));
+        return container("an array", JsonToken.START_ARRAY, new DataType.ListOf(element.type()), in -> {
+            List<@Nullable Object> list = new ArrayList<>();
+            while (in.nextItem()) {
+                count(1);
+                list.add(element.read(in));
             }
             return list;
         });
     }
 
-    private Mapping<JsonNode> object(Set<Node> parts) {
+    private Mapping<JsonCursor> object(Set<Node> parts) {
         List<Node> declaring = parts.stream()
                 .filter(part -> !part.named("properties").isEmpty())
                 .toList();
@@ -200,34 +212,64 @@ final class TypedJson extends TypedReader {
         return nested(declaring, properties.size(), () -> properties(properties), asText.conversion());
     }
 
-    private Mapping<JsonNode> properties(Map<String, List<Node>> properties) {
-        Map<String, Mapping<JsonNode>> members = new LinkedHashMap<>();
-        properties.forEach((name, nodes) -> {
-            Mapping<JsonNode> property = mapping(nodes);
-            members.put(name, new Mapping<>(property.type(), object -> property.read(object.path(name))));
-        });
-        Mapping<JsonNode> struct = struct(members);
-        return expecting("an object", JsonNode::isObject, struct.type(), object -> {
-            for (Map.Entry<String, JsonNode> property : object.properties()) {
-                if (!members.containsKey(property.getKey())) {
-                    markInexact();
-                }
-            }
-            return struct.read(object);
-        });
+    private Mapping<JsonCursor> properties(Map<String, List<Node>> properties) {
+        Map<String, Mapping<JsonCursor>> members = new LinkedHashMap<>();
+        properties.forEach((key, nodes) -> members.put(key, mapping(nodes)));
+        return container("an object", JsonToken.START_OBJECT, structType(members), new ObjectReader(members));
     }
 
-    private Mapping<JsonNode> map(List<Node> values) {
+    /** Reads an object as a struct. It is fastest if the keys come in the schema's order. */
+    private final class ObjectReader implements Conversion<JsonCursor> {
+        private final List<SerializedString> keys;
+        private final List<Mapping<JsonCursor>> mappings;
+        private final Map<String, Integer> positions = new HashMap<>();
+
+        ObjectReader(Map<String, Mapping<JsonCursor>> members) {
+            this.keys = members.keySet().stream().map(SerializedString::new).toList();
+            this.mappings = List.copyOf(members.values());
+            members.keySet().forEach(key -> positions.put(key, positions.size()));
+        }
+
+        @Override
+        public Object apply(JsonCursor in) throws InvalidDataException {
+            count(keys.size());
+            @Nullable Object[] struct = new Object[keys.size()];
+            boolean[] seen = new boolean[keys.size()];
+            Set<String> undeclared = new HashSet<>();
+            int next = 0;
+            String key;
+            while ((key = in.nextKey(next < keys.size() ? keys.get(next) : null)) != null) {
+                Integer position = positions.get(key);
+                if (position == null ? !undeclared.add(key) : seen[position]) {
+                    throw in.duplicate(key);
+                }
+                if (position == null) {
+                    markInexact();
+                    in.tree();
+                } else {
+                    seen[position] = true;
+                    struct[position] = mappings.get(position).read(in);
+                    next = position + 1;
+                }
+            }
+            return struct;
+        }
+    }
+
+    private Mapping<JsonCursor> map(List<Node> values) {
         if (values.stream().allMatch(Node::isFalse)) {
             // A later version may add properties, which a struct can follow.
             return properties(Map.of());
         }
-        Mapping<JsonNode> value = mapping(values);
-        return expecting("an object", JsonNode::isObject, new DataType.MapOf(Scalar.STRING, value.type()), object -> {
-            count(object.size());
+        Mapping<JsonCursor> value = mapping(values);
+        return container("an object", JsonToken.START_OBJECT, new DataType.MapOf(Scalar.STRING, value.type()), in -> {
             Map<String, @Nullable Object> map = new LinkedHashMap<>();
-            for (Map.Entry<String, JsonNode> entry : object.properties()) {
-                map.put(text(entry.getKey()), value.read(entry.getValue()));
+            for (String key = in.nextKey(null); key != null; key = in.nextKey(null)) {
+                if (map.containsKey(key)) {
+                    throw in.duplicate(key);
+                }
+                count(1);
+                map.put(text(key), value.read(in));
             }
             return map;
         });
@@ -272,11 +314,12 @@ final class TypedJson extends TypedReader {
         return text;
     }
 
-    private static Mapping<JsonNode> expecting(
+    private static Mapping<JsonCursor> expecting(
             String expected, Predicate<JsonNode> fits, DataType type, Conversion<JsonNode> conversion) {
         Unfit unfit = new Unfit("the value is not " + expected);
-        return new Mapping<>(type, value -> {
-            if (isAbsent(value)) {
+        return new Mapping<>(type, in -> {
+            JsonNode value = in.tree();
+            if (value.isNull()) {
                 return null;
             }
             try {
@@ -287,8 +330,15 @@ final class TypedJson extends TypedReader {
         });
     }
 
-    private static boolean isAbsent(JsonNode value) {
-        return value.isNull() || value.isMissingNode();
+    private static Mapping<JsonCursor> container(
+            String expected, JsonToken start, DataType type, Conversion<JsonCursor> content) {
+        Unfit unfit = new Unfit("the value is not " + expected);
+        return new Mapping<>(type, in -> {
+            if (in.isAt(start)) {
+                return content.apply(in);
+            }
+            return in.tree().isNull() ? null : unfit;
+        });
     }
 
     private static List<Node> children(Set<Node> parts, String... keywords) {

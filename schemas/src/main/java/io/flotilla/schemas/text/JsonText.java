@@ -26,7 +26,7 @@ public final class JsonText {
 
     private static final int MAX_EXCERPT_CHARS = 200;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    private static final JsonFactory DATA = JsonFactory.builder()
+    static final JsonFactory DATA = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
     private static final JsonFactory SCHEMAS =
@@ -37,7 +37,10 @@ public final class JsonText {
     /** Reads a schema, which may have comments. */
     public static JsonNode readSchema(String text, SchemaLimits limits) throws InvalidSchemaException {
         try (JsonParser parser = SCHEMAS.createParser(text)) {
-            return document(parser, limits.maxDepth());
+            start(parser);
+            JsonNode schema = value(parser, limits.maxDepth(), false);
+            end(parser);
+            return schema;
         } catch (IOException e) {
             throw new InvalidSchemaException("Cannot read the schema as JSON" + describe(e));
         }
@@ -45,11 +48,7 @@ public final class JsonText {
 
     /** Reads a value. It refuses duplicate keys, since readers disagree on which one counts. */
     public static JsonNode readData(String text, int maxDepth) throws InvalidDataException {
-        try (JsonParser parser = DATA.createParser(withoutByteOrderMark(text))) {
-            return document(parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), maxDepth);
-        } catch (IOException e) {
-            throw new InvalidDataException("Cannot read the value as JSON" + describe(e));
-        }
+        return JsonCursor.read(text, maxDepth, JsonCursor::tree);
     }
 
     public static String withoutByteOrderMark(String text) {
@@ -100,35 +99,46 @@ public final class JsonText {
         out.append('"');
     }
 
-    private static JsonNode document(JsonParser parser, int maxDepth) throws IOException {
+    static void start(JsonParser parser) throws IOException {
         if (parser.nextToken() == null) {
             throw new JsonParseException(parser, "the text is empty");
         }
-        JsonNode value = value(parser, maxDepth);
+    }
+
+    static void end(JsonParser parser) throws IOException {
         if (parser.nextToken() != null) {
             throw new JsonParseException(parser, "more text follows the value");
         }
-        return value;
     }
 
-    private static JsonNode value(JsonParser parser, int maxDepth) throws IOException {
+    static void checkDepth(JsonParser parser, int maxDepth) throws IOException {
         if (parser.getParsingContext().getNestingDepth() > maxDepth) {
             throw new JsonParseException(parser, "it is nested too deeply; the depth limit is " + maxDepth);
         }
+    }
+
+    static JsonParseException duplicate(JsonParser parser, String key) {
+        return new JsonParseException(parser, "Duplicate field '" + key + "'");
+    }
+
+    static JsonNode value(JsonParser parser, int maxDepth, boolean uniqueKeys) throws IOException {
+        checkDepth(parser, maxDepth);
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 ObjectNode object = NODES.objectNode();
                 while (parser.nextToken() != JsonToken.END_OBJECT) {
                     String key = parser.currentName();
                     parser.nextToken();
-                    object.set(key, value(parser, maxDepth));
+                    if (object.replace(key, value(parser, maxDepth, uniqueKeys)) != null && uniqueKeys) {
+                        throw duplicate(parser, key);
+                    }
                 }
                 yield object;
             }
             case START_ARRAY -> {
                 ArrayNode array = NODES.arrayNode();
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    array.add(value(parser, maxDepth));
+                    array.add(value(parser, maxDepth, uniqueKeys));
                 }
                 yield array;
             }
@@ -160,7 +170,7 @@ public final class JsonText {
         throw new JsonParseException(parser, "a number's exponent is beyond the limit of " + MAX_EXPONENT);
     }
 
-    private static String describe(IOException e) {
+    static String describe(IOException e) {
         if (!(e instanceof JsonProcessingException json)) {
             return ": " + e.getMessage();
         }
