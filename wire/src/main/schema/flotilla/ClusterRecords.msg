@@ -56,6 +56,7 @@ data ClusterRestoreRecord versions 0 flexible 0+
   topicId       uuid
   sourceTopicId uuid       # in the cluster that saved it
   partitions    int32      # partitions that are added later start empty
+  endOffsets    []int64 tag 5   # by partition, where the source's records end; empty if they may not be its newest history
 
 # One configuration value; null takes it back.
 data ClusterConfigRecord versions 0 flexible 0+

@@ -7,6 +7,7 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.iceberg.commit.Committer;
 import io.flotilla.iceberg.export.Jobs;
+import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.progress.Target;
 import io.flotilla.iceberg.upkeep.TableUpkeep;
 import io.flotilla.wire.message.ExportTableRequest;
@@ -42,7 +43,8 @@ final class ExportedTopic {
                     .exported(
                             new PartitionId(target.topicId(), partition),
                             target.table(),
-                            request.offsets().get(partition));
+                            request.offsets().get(partition),
+                            Progress.leaderEpoch(request.leaderEpochs(), partition));
         }
         return jobs.answer(request);
     }

@@ -65,7 +65,10 @@ final class IcebergComponent implements Component {
                 core.clock(),
                 core.config().get(IcebergProperties.COMMIT_INTERVAL_MS),
                 maxMetadataBytes,
-                failure -> core.tables().explain(failure));
+                failure -> {
+                    catalog.noteFailure(failure);
+                    return core.tables().explain(failure);
+                });
         TableUpkeep.Context upkeep = new TableUpkeep.Context(
                 catalog,
                 core.scheduler().pool("iceberg-upkeep", 1),

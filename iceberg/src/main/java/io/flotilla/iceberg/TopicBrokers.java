@@ -5,10 +5,12 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.iceberg.commit.Brokers;
 import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ExportTableRequest;
 import io.flotilla.wire.message.ExportTableResponse;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -34,6 +36,12 @@ record TopicBrokers(BrokerCore core, UUID topicId) implements Brokers {
     @Override
     public CompletableFuture<ExportTableResponse> call(int broker, ExportTableRequest request) {
         return core.call(broker, ApiKey.EXPORT_TABLE, request);
+    }
+
+    @Override
+    public Optional<ClusterRestoreRecord> restore() {
+        return Optional.ofNullable(core.image().restoreOf(topicId))
+                .filter(restore -> core.image().topic(restore.sourceTopicId()) == null);
     }
 
     private TopicInfo topic() {

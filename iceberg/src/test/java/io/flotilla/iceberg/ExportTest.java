@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -146,7 +147,7 @@ final class ExportTest {
     }
 
     @Test
-    void reportsWhatRetentionDeletedBeforeTheFirstCommit() throws Exception {
+    void reportsWhatRetentionDeletedBeforeARestartAndTheFirstCommit() throws Exception {
         cluster.catalog.setAway(true);
         cluster.createTopic("brief", Map.of("iceberg.mode", "raw", "iceberg.hold.ms", "0", "retention.ms", "1"));
         produce("brief", 0, 3);
@@ -159,6 +160,8 @@ final class ExportTest {
                         .join()
                         .offset())
                 .isEqualTo(3));
+        cluster.stop(0);
+        cluster.start(0);
         cluster.catalog.setAway(false);
         cluster.awaitRows("flotilla.brief", 0, List.of());
         assertThat(skipped("flotilla.brief")).isEqualTo(3);
@@ -205,6 +208,22 @@ final class ExportTest {
         cluster.set("history", "iceberg.mode", "raw");
         cluster.awaitRows("flotilla.history", 0, range(0, 450));
         assertThat(cluster.catalog.table("flotilla.history").snapshots()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, 1", "year, 2", "month, 3", "day, 4"})
+    void partitionsByTheTopicsSetting(String unit, String files) throws Exception {
+        cluster.createTopic(unit, Map.of("retention.ms", "-1", "iceberg.partitioning", unit));
+        try (var producer = cluster.producer(Map.of())) {
+            for (int day : List.of(0, 1, 40, 400)) {
+                producer.send(new ProducerRecord<>(unit, 0, DAYS.toMillis(day), "key", "value"))
+                        .get();
+            }
+        }
+        cluster.set(unit, "iceberg.mode", "raw");
+        cluster.awaitRows("flotilla." + unit, 0, range(0, 4));
+        assertThat(cluster.catalog.table("flotilla." + unit).currentSnapshot().summary())
+                .containsEntry("total-data-files", files);
     }
 
     @Test

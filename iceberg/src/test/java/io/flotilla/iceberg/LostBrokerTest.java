@@ -66,7 +66,7 @@ final class LostBrokerTest {
     }
 
     @Test
-    void verificationFindsTheOffsetsThatAForcedRecoveryReused() throws Exception {
+    void aForcedRecoveryStopsTheTableUntilItIsContinued() throws Exception {
         NewTopic topic = new NewTopic("t", Map.of(0, List.of(LOST))).configs(Map.of("iceberg.mode", "raw"));
         cluster.admin.createTopics(List.of(topic)).all().get();
         produce("lost", "lost");
@@ -76,13 +76,14 @@ final class LostBrokerTest {
         cluster.replaceDisk(LOST);
         cluster.start(LOST);
         forceRecovery();
-        cluster.awaitProblem("up to offset 2, but the log ends at 0");
+        cluster.awaitProblem("partition 0 from offset 0 to 1");
         TableCluster.await(() -> assertThatThrownBy(() -> differences(2_000))
                 .hasMessageContaining("The table reaches offset 2, and the partition only 0"));
 
         produce("new", "new", "new");
-        cluster.awaitRows("flotilla.t", 0, List.of(0L, 1L, 2L));
-        assertThat(differences(30_000)).containsExactly(new Difference("changed", 2, 0));
+        cluster.set("t", "iceberg.continue", TableCluster.continueCode(cluster.awaitProblem("forced recovery")));
+        cluster.awaitRows("flotilla.t", 0, List.of(0L, 0L, 1L, 1L, 2L));
+        assertThat(differences(30_000)).contains(new Difference("doubled", 2, 0));
 
         cluster.set("t", "iceberg.table", "fresh");
         cluster.awaitRows("flotilla.fresh", 0, List.of(0L, 1L, 2L));

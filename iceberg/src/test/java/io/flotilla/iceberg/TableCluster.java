@@ -15,6 +15,7 @@ import io.flotilla.schemas.model.InvalidSchemaException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +39,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Brokers in this JVM, numbered from 0, with disks and a catalog in memory. */
 public final class TableCluster implements AutoCloseable {
+    /** An empty directory on each disk, for an object store. */
+    static final String STORE = "/store";
+
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
     public final CatalogServer catalog = new CatalogServer();
@@ -68,6 +72,7 @@ public final class TableCluster implements AutoCloseable {
             properties.putAll(more);
             configs.add(BrokerConfig.of(properties));
             disks.add(new MemoryFileSystem());
+            disks.get(id).createDirectories(Path.of(STORE));
             brokers.add(Broker.start(configs.get(id), disks.get(id)));
         }
         brokers.forEach(broker -> assertThat(broker.ready()).succeedsWithin(LIMIT));
@@ -119,6 +124,10 @@ public final class TableCluster implements AutoCloseable {
             });
         }
         return problem.get();
+    }
+
+    public static String continueCode(String problem) {
+        return problem.replaceAll(".*iceberg.continue=(\\w+).*", "$1");
     }
 
     /** Creates a topic with one partition, on broker 0. */

@@ -21,6 +21,9 @@ public interface LogOffsets {
     /** Offset the next record will get. Below the log start offset while a follower catches up after a snapshot. */
     long logEndOffset();
 
+    /** The offset below which this replica has compacted its log; 0 if it never did. */
+    long cleanedOffset();
+
     /** Index of the first entry present. */
     long firstIndex();
 

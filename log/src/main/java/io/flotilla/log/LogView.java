@@ -190,6 +190,11 @@ public abstract class LogView implements StoredRecords {
         return lastIndexBelow(state.compaction().alteredTo());
     }
 
+    @Override
+    public long cleanedOffset() {
+        return state.compaction().cleanedTo();
+    }
+
     /** Index up to which compaction has removed what later entries up to there make obsolete. */
     public long cleanedIndex() {
         return lastIndexBelow(state.compaction().cleanedTo());

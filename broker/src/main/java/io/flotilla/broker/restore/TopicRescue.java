@@ -132,7 +132,10 @@ public record TopicRescue(
                         new CreateTopicsRequest.Config(TopicProperties.REMOTE_STORAGE.name(), String.valueOf(tiered))))
                 .build();
         return TopicRestore.create(
-                controller, topic, new ClusterRestoreRecord(id, sourceMark(), saved.partitions()), validateOnly);
+                controller,
+                topic,
+                new ClusterRestoreRecord(id, sourceMark(), saved.partitions(), List.of()),
+                validateOnly);
     }
 
     private static RescueTopicResponse respond(boolean existed, List<RestorePoint> bases) {

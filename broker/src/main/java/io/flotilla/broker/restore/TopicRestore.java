@@ -147,12 +147,13 @@ public final class TopicRestore {
     }
 
     private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic) {
-        ClusterRestoreRecord restore = new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions());
+        ClusterRestoreRecord restore =
+                new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions(), List.of());
         return create(controller, topic, restore, true)
                 .thenCompose(valid -> Futures.gather(
                         numbers(restore), partition -> store.run(objects -> adopt(objects, newId, partition))))
-                .thenCompose(partitions ->
-                        create(controller, topic, restore, request.dryRun()).thenApply(created -> partitions));
+                .thenCompose(partitions -> create(controller, topic, withEnds(restore, partitions), request.dryRun())
+                        .thenApply(created -> partitions));
     }
 
     static CompletableFuture<Void> create(
@@ -167,6 +168,14 @@ public final class TopicRestore {
                         throw new ApiException(ErrorCode.of(result.errorCode()), result.errorMessage());
                     }
                 });
+    }
+
+    /** An Iceberg table continues from the ends, which is right only for the history that the source had last. */
+    private ClusterRestoreRecord withEnds(ClusterRestoreRecord restore, List<Partition> partitions) {
+        List<Long> ends = request.beforeRecovery()
+                ? List.of()
+                : partitions.stream().map(Partition::endOffset).toList();
+        return new ClusterRestoreRecord(restore.topicId(), restore.sourceTopicId(), restore.partitions(), ends);
     }
 
     private Partition adopt(ObjectStore objects, UUID newId, int partition) throws IOException {

@@ -24,6 +24,8 @@ final class CommittedRead {
     private final int maxBytes;
     private final long logStart;
     private final long stableEnd;
+    private final int term;
+    private final CommittedRecords.Compacted compacted;
     private final long from;
     /** The first offset that the table needs; at most {@link #from}. */
     private final long needed;
@@ -36,7 +38,11 @@ final class CommittedRead {
         this.stableEnd = replica.lastStableOffset();
         this.from = Math.max(offset, logStart);
         this.needed =
-                offset < 0 ? Math.min(from, replica.retention().tableHold().firstHeldOffset()) : offset;
+                offset < 0 ? Math.min(from, replica.retention().tableHold().initialLogStart()) : offset;
+        this.term = replica.term();
+        this.compacted = new CommittedRecords.Compacted(
+                Math.max(from, replica.retention().tableHold().initialCleanedOffset()),
+                replica.offsets().cleanedOffset());
     }
 
     /** Any thread. */
@@ -130,6 +136,8 @@ final class CommittedRead {
                 from,
                 next,
                 from - needed,
+                compacted,
+                term,
                 fetched,
                 Math.max(MIN_BATCH_LIMIT, replica.config().decompression().batchBytes()));
     }

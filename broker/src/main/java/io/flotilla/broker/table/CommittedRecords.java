@@ -9,19 +9,46 @@ import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;
 import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongBinaryOperator;
 
 /**
  * What a {@code read_committed} consumer gets from {@code startOffset} up to {@code nextOffset}. It may be nothing even if they differ,
  * because of markers, aborts and compaction.
  *
  * @param startOffset above the requested offset if the log starts later
- * @param skippedOffsets how many offsets the log deleted although the table needed them
+ * @param deletedOffsets how many offsets before the start the log deleted although the table needed them
+ * @param leaderEpoch of the reading leader; no record so far has a higher one
  * @param fetched whole batches on the heap, which need no release
  * @param maxBatchBytes the limit for decompressing one batch
  */
 public record CommittedRecords(
-        long startOffset, long nextOffset, long skippedOffsets, FetchResponse.Partition fetched, int maxBatchBytes) {
+        long startOffset,
+        long nextOffset,
+        long deletedOffsets,
+        Compacted compacted,
+        int leaderEpoch,
+        FetchResponse.Partition fetched,
+        int maxBatchBytes) {
+    /** The offsets that compaction reached before the table did; none unless {@code from < to}. */
+    public record Compacted(long from, long to) {}
+
+    /** How many offsets the table needed and the log no longer has, below an end of at most {@code nextOffset}. May decompress. */
+    public long skippedBelow(long end) {
+        long to = Math.min(end, compacted.to());
+        if (to <= compacted.from()) {
+            return deletedOffsets;
+        }
+        LongBinaryOperator overlap =
+                (first, next) -> Math.max(0, Math.min(next, to) - Math.max(first, compacted.from()));
+        LongAdder kept = new LongAdder();
+        forEach(
+                record -> kept.add(overlap.applyAsLong(record.offset(), record.offset() + 1)),
+                batch -> kept.add(overlap.applyAsLong(batch.baseOffset(), batch.nextOffset())));
+        return deletedOffsets + to - compacted.from() - kept.sum();
+    }
+
     public long logStartOffset() {
         return fetched.logStartOffset();
     }

@@ -15,8 +15,15 @@ public interface TableHost {
      */
     CompletableFuture<CommittedRecords> read(PartitionId partition, long offset, int maxBytes);
 
-    /** Lets this broker's replica, if it has one, delete and compact the records below an offset. Ignores a table that is no longer the topic's. */
-    void exported(PartitionId partition, String table, long nextOffset);
+    /**
+     * Returns how far this broker's log has the history that a table got up to an offset: less than that offset if it has lost records.
+     *
+     * @param leaderEpoch of the export that reached the offset; -1 if unknown
+     */
+    CompletableFuture<Long> commonEnd(PartitionId partition, long offset, int leaderEpoch);
+
+    /** Lets this broker's replica, if it has one, delete and compact the records below the {@link #commonEnd}. Ignores a table that is no longer the topic's. */
+    void exported(PartitionId partition, String table, long nextOffset, int leaderEpoch);
 
     /** Sets what operators see of a topic's table while this broker leads partition 0. */
     void report(UUID topicId, TableStatus status);

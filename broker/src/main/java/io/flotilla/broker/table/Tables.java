@@ -54,22 +54,37 @@ public final class Tables implements TableHost {
     @Override
     public CompletableFuture<CommittedRecords> read(PartitionId partition, long offset, int maxBytes) {
         ReplicaView replica = replicas.get(partition);
-        return replica == null
-                ? CompletableFuture.failedFuture(new ApiException(
-                        ErrorCode.NOT_LEADER_OR_FOLLOWER,
-                        "Partition " + partition.partition() + " is not on broker " + config.nodeId()))
-                : CommittedRead.start(replica, blocking, offset, maxBytes);
+        return replica == null ? notHere(partition) : CommittedRead.start(replica, blocking, offset, maxBytes);
     }
 
     @Override
-    public void exported(PartitionId partition, String table, long nextOffset) {
+    public CompletableFuture<Long> commonEnd(PartitionId partition, long offset, int leaderEpoch) {
+        ReplicaView replica = replicas.get(partition);
+        return replica == null
+                ? notHere(partition)
+                : replica.ask(() -> CompletableFuture.completedFuture(commonEnd(replica, offset, leaderEpoch)));
+    }
+
+    private static long commonEnd(ReplicaView replica, long offset, int leaderEpoch) {
+        long end = replica.offsets().endOffsetForEpoch(leaderEpoch).endOffset();
+        return end < 0 ? offset : Math.min(offset, end);
+    }
+
+    private <T> CompletableFuture<T> notHere(PartitionId partition) {
+        return CompletableFuture.failedFuture(new ApiException(
+                ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                "Partition " + partition.partition() + " is not on broker " + config.nodeId()));
+    }
+
+    @Override
+    public void exported(PartitionId partition, String table, long nextOffset, int leaderEpoch) {
         ReplicaView replica = replicas.get(partition);
         TopicInfo topic = metadata.get().topic(partition.topicId());
         if (replica != null && topic != null) {
             replica.loop().execute(() -> {
                 if (table.equals(
                         replica.config().iceberg().tableName(topic.name(), config.get(IcebergProperties.NAMESPACE)))) {
-                    replica.retention().tableHold().exported(nextOffset);
+                    replica.retention().tableHold().exported(commonEnd(replica, nextOffset, leaderEpoch));
                 }
             });
         }

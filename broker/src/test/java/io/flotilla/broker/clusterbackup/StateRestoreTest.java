@@ -237,7 +237,8 @@ final class StateRestoreTest {
                 .numPartitions(1)
                 .replicationFactor((short) 1)
                 .build();
-        ClusterRestoreRecord restore = new ClusterRestoreRecord(new UUID(2, id.getLeastSignificantBits()), id, 1);
+        ClusterRestoreRecord restore =
+                new ClusterRestoreRecord(new UUID(2, id.getLeastSignificantBits()), id, 1, List.of(7L));
         return fresh.run(machine -> machine.restoreTopic(topic, restore, false)).errorMessage();
     }
 }

@@ -96,7 +96,7 @@ class ValidationRulesTest {
         assertThat(create(Map.of("iceberg.hold.ms", "1"))).contains("needs flotilla.version 5");
         reach(5);
         assertThat(create(raw)).contains("none on [1]", "iceberg.catalog.uri");
-        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1);
+        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(7L));
         assertThat(controller
                         .run(machine -> machine.restoreTopic(topic("r", raw), restore, false))
                         .errorMessage())
@@ -160,7 +160,7 @@ class ValidationRulesTest {
         register(0, false);
         register(1, false);
         reach(4);
-        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1);
+        var restore = new ClusterRestoreRecord(new UUID(1, 1), new UUID(2, 2), 1, List.of(7L));
         assertThat(controller
                         .run(machine -> machine.restoreTopic(topic("t", Map.of(VALUES, "true")), restore, false))
                         .errorMessage())

@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -107,6 +108,39 @@ class TablesTest {
         cluster.await(cluster.broker(leader).compact(cluster.replica(leader))::isDone);
 
         assertThat(offsetsFrom(0)).containsExactly(0L, 3L, 4L);
+    }
+
+    @Test
+    void trimsAndCompactionAreGapsUnlessTheyPrecedeTheTable() {
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "iceberg.mode",
+                "raw",
+                "iceberg.hold.ms",
+                "0",
+                "cleanup.policy",
+                "compact,delete",
+                "segment.bytes",
+                "16384"));
+        cluster.changeSettings(settings);
+        int leader = cluster.awaitLeader();
+        for (String key : List.of("a", "b", "b", "b", "c")) {
+            cluster.produce(leader, Batches.keyed(key, "x".repeat(10_000)));
+        }
+        cluster.await(cluster.broker(leader).compact(cluster.replica(leader))::isDone);
+        assertThat(skippedFrom(-1)).isEqualTo(2);
+        assertThat(skippedFrom(2)).isEqualTo(1);
+        cluster.deleteRecords(leader, 1);
+        assertThat(skippedFrom(-1)).isEqualTo(3);
+
+        settings.put("iceberg.table", "newer");
+        cluster.changeSettings(settings);
+        assertThat(skippedFrom(-1)).isZero();
+    }
+
+    private long skippedFrom(long offset) {
+        CommittedRecords records = read(cluster.awaitLeader(), offset);
+        long next = records.nextOffset();
+        return records.skippedBelow(next) + (next < records.lastStableOffset() ? skippedFrom(next) : 0);
     }
 
     @Test

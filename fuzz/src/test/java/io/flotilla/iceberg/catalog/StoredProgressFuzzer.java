@@ -24,7 +24,8 @@ public final class StoredProgressFuzzer {
 
     /** An input has a line {@code NAME=VALUE} for each of the table's properties. */
     public static List<byte[]> seeds() {
-        Progress progress = new Progress(new UUID(1, 2), List.of(Progress.LOG_START, 0L, Long.MAX_VALUE), 3, 4, 5, 6);
+        Progress progress =
+                new Progress(new UUID(1, 2), List.of(Progress.LOG_START, 0L, Long.MAX_VALUE), List.of(), 3, 4, 5, 6);
         return List.of(StoredProgress.properties(progress, 0).entrySet().stream()
                 .map(Object::toString)
                 .collect(joining("\n"))
@@ -45,7 +46,8 @@ public final class StoredProgressFuzzer {
             Fuzz.check(String.valueOf(refused.getMessage()).contains("Set iceberg.table"), "the refusal has no advice");
             return;
         }
-        Fuzz.check(read(StoredProgress.properties(progress, 0)).equals(progress), "a round trip changes the progress");
+        properties.putAll(StoredProgress.summary(progress));
+        Fuzz.check(read(properties).equals(progress), "a round trip changes the progress");
     }
 
     private static Progress read(Map<String, String> properties) {

@@ -2,20 +2,23 @@ package io.flotilla.iceberg.catalog;
 
 import io.flotilla.iceberg.commit.Tables;
 import io.flotilla.iceberg.progress.Progress;
-import io.flotilla.iceberg.rows.TableLayout;
+import io.flotilla.iceberg.progress.Target;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
-import org.apache.iceberg.exceptions.AlreadyExistsException;
 import org.apache.iceberg.exceptions.NoSuchNamespaceException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
+import org.apache.iceberg.exceptions.RESTException;
 import org.apache.iceberg.rest.RESTCatalog;
+import org.apache.iceberg.rest.auth.OAuth2Properties;
+import org.apache.iceberg.util.EnvironmentUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /** The user's REST catalog. Connects on first use. Thread-safe; calls block, and throw Iceberg's unchecked exceptions. */
 public final class CatalogClient implements Tables, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CatalogClient.class);
+
+    private static final String HTTP_CLIENT = "http-client.type";
+    private static final int MAX_CAUSES = 8;
 
     private static final Map<String, String> DEFAULTS = Map.of(
             // Iceberg's default needs Hadoop.
@@ -38,6 +44,7 @@ public final class CatalogClient implements Tables, AutoCloseable {
     private final Map<String, String> properties = new HashMap<>(DEFAULTS);
     private final AtomicReference<@Nullable RESTCatalog> connected = new AtomicReference<>();
     private final MetadataLimiter limiter;
+    private final CatalogLogin login;
 
     /**
      * Creates a client without connecting.
@@ -48,6 +55,12 @@ public final class CatalogClient implements Tables, AutoCloseable {
     public CatalogClient(Map<String, String> properties, long maxMetadataBytes) {
         this.limiter = new MetadataLimiter(maxMetadataBytes);
         this.properties.putAll(properties);
+        if ("urlconnection".equalsIgnoreCase(properties.get(HTTP_CLIENT))) {
+            LOG.warn("Ignoring iceberg.catalog.{}: Flotilla has only the Apache client", HTTP_CLIENT);
+            this.properties.remove(HTTP_CLIENT);
+        }
+        this.login = new CatalogLogin(EnvironmentUtil.resolveAll(properties), System::nanoTime);
+        SharedLoginManager.register(this.properties, login);
     }
 
     /** Returns the current state of the table {@code namespace.name}, in an object that is the caller's own. */
@@ -56,21 +69,44 @@ public final class CatalogClient implements Tables, AutoCloseable {
             RESTCatalog catalog = catalog();
             Table loaded = limiter.call(table, () -> catalog.loadTable(TableIdentifier.parse(table)));
             limiter.setSize(table, TableVersion.metadataBytes(loaded));
+            TableLocations.check(loaded);
             return loaded;
-        } catch (NotAuthorizedException e) {
-            // Iceberg's client stops refreshing its token after an outage of the issuer. A new client logs in again.
-            close();
+        } catch (RESTException e) {
+            noteFailure(e);
+            if (e instanceof NotAuthorizedException && properties.containsKey(OAuth2Properties.TOKEN)) {
+                // Iceberg's client may have exchanged the configured token for one that has expired.
+                close(connected.getAndSet(null));
+            }
             throw e;
         }
     }
 
+    /** Renews the token after any error of the catalog or its signer, because catalogs refuse tokens with many codes. Never blocks. */
+    public void noteFailure(Throwable failure) {
+        if (Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(RESTException.class::isInstance)) {
+            login.markRefused();
+        }
+    }
+
     @Override
-    public Version open(String name, Progress initial) {
+    public Version open(Target target, Progress initial) {
+        String name = target.table();
         Table table;
         try {
             table = load(name);
         } catch (NoSuchTableException | NoSuchNamespaceException e) {
-            table = create(TableIdentifier.parse(name), initial);
+            new TableCreation(catalog())
+                    .create(TableIdentifier.parse(name), target.settings().partitioning(), initial);
+            table = load(name);
+        }
+        if (StoredProgress.isAbsent(table)) {
+            TableCreation.requireFit(table);
+            new TableCreation(catalog()).addProperties(load(name));
+            // A snapshot, unlike a property, lets only one of two topics claim the table.
+            new TableVersion(name, table, initial, limiter).append(List.of(), initial);
+            table = load(name);
         }
         return version(name, table);
     }
@@ -78,30 +114,6 @@ public final class CatalogClient implements Tables, AutoCloseable {
     /** Prepares a table from {@link #load} for one commit. Throws if its progress is unknown. */
     public TableVersion version(String name, Table table) {
         return new TableVersion(name, table, StoredProgress.read(table), limiter);
-    }
-
-    private Table create(TableIdentifier name, Progress initial) {
-        createIfMissing(name.namespace());
-        Table table = catalog()
-                .buildTable(name, TableLayout.schema())
-                .withPartitionSpec(TableLayout.spec())
-                .withProperties(TableLayout.properties())
-                // Each commit writes a metadata file that lists all snapshots.
-                .withProperty(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true")
-                .withProperties(StoredProgress.properties(initial, 0))
-                .create();
-        LOG.info("Created table {} at {}", name, table.location());
-        return table;
-    }
-
-    private void createIfMissing(Namespace namespace) {
-        try {
-            if (!catalog().namespaceExists(namespace)) {
-                catalog().createNamespace(namespace);
-            }
-        } catch (AlreadyExistsException e) {
-            LOG.debug("Another committer created namespace {}", namespace);
-        }
     }
 
     private RESTCatalog catalog() {
@@ -127,6 +139,7 @@ public final class CatalogClient implements Tables, AutoCloseable {
     /** Closes the connections, which fails the calls in progress. */
     @Override
     public void close() {
+        SharedLoginManager.unregister(login);
         close(connected.getAndSet(null));
     }
 

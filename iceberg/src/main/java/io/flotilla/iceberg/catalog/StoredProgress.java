@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.StreamSupport;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.util.SnapshotUtil;
@@ -26,10 +27,13 @@ public final class StoredProgress {
     private static final String ERROR_ROWS = "flotilla.error-rows";
     private static final String LAST_ERROR_MS = "flotilla.last-error-ms";
 
+    /** Only in summaries, because release 0.4.0 would advance the offsets and leave this property stale. */
+    private static final String LEADER_EPOCHS = "flotilla.leader-epochs";
+
     /** Of the snapshot that the values were written with; 0 in a new table. */
     private static final String SEQUENCE_NUMBER = "flotilla.sequence-number";
 
-    private static final String ADVICE = ". Set iceberg.table to another name, or drop the table";
+    private static final String ADVICE = ". Set iceberg.table to another name";
 
     private StoredProgress() {}
 
@@ -46,6 +50,10 @@ public final class StoredProgress {
                     Arrays.stream(get(stored, OFFSETS).split(",", -1))
                             .map(Long::valueOf)
                             .toList(),
+                    Arrays.stream(stored.getOrDefault(LEADER_EPOCHS, "").split(",", -1))
+                            .filter(epoch -> !epoch.isEmpty())
+                            .map(Integer::valueOf)
+                            .toList(),
                     Long.parseLong(get(stored, SKIPPED_OFFSETS)),
                     Long.parseLong(get(stored, LAST_GAP_MS)),
                     Long.parseLong(stored.getOrDefault(ERROR_ROWS, "0")),
@@ -58,6 +66,13 @@ public final class StoredProgress {
     /** Whether the snapshot stores a progress, as all of Flotilla's do. */
     public static boolean isIn(Snapshot snapshot) {
         return snapshot.summary() != null && snapshot.summary().containsKey(OFFSETS);
+    }
+
+    /** Whether no topic has claimed the table. */
+    static boolean isAbsent(Table table) {
+        return !table.properties().containsKey(TOPIC_ID)
+                && !table.properties().containsKey(OFFSETS)
+                && StreamSupport.stream(table.snapshots().spliterator(), false).noneMatch(StoredProgress::isIn);
     }
 
     private static Map<String, String> find(Table table) {
@@ -79,8 +94,7 @@ public final class StoredProgress {
     private static String get(Map<String, String> stored, String name) {
         String value = stored.get(name);
         if (value == null) {
-            throw new IllegalStateException(
-                    "Flotilla did not create the table, or its property " + name + " was removed" + ADVICE);
+            throw new IllegalStateException("The table's property " + name + " was removed" + ADVICE);
         }
         return value;
     }
@@ -89,6 +103,8 @@ public final class StoredProgress {
         return Map.of(
                 TOPIC_ID, progress.topicId().toString(),
                 OFFSETS, progress.offsets().stream().map(String::valueOf).collect(joining(",")),
+                LEADER_EPOCHS,
+                        progress.leaderEpochs().stream().map(String::valueOf).collect(joining(",")),
                 SKIPPED_OFFSETS, Long.toString(progress.skippedOffsets()),
                 LAST_GAP_MS, Long.toString(progress.lastGapMs()),
                 ERROR_ROWS, Long.toString(progress.errorRows()),
@@ -97,6 +113,7 @@ public final class StoredProgress {
 
     static Map<String, String> properties(Progress progress, long sequenceNumber) {
         Map<String, String> properties = new HashMap<>(summary(progress));
+        properties.remove(LEADER_EPOCHS);
         properties.put(SEQUENCE_NUMBER, Long.toString(sequenceNumber));
         return properties;
     }

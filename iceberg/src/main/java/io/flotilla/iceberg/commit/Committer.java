@@ -68,6 +68,7 @@ public final class Committer {
     private final Target target;
     private final Brokers brokers;
     private final Context context;
+    private final TableOwnership ownership;
     private final CommitLock lock = new CommitLock(MAX_ROUND_MS);
     private volatile boolean stopped;
 
@@ -87,6 +88,7 @@ public final class Committer {
         this.target = target;
         this.brokers = brokers;
         this.context = context;
+        this.ownership = new TableOwnership(target, brokers, context.tables());
         this.known = Progress.initial(target.topicId(), 0);
     }
 
@@ -134,12 +136,7 @@ public final class Committer {
         if (stopped) {
             throw new CancellationException();
         }
-        Tables.Version table =
-                context.tables().open(target.table(), Progress.initial(target.topicId(), brokers.partitions()));
-        if (!table.progress().topicId().equals(target.topicId())) {
-            throw new IllegalStateException("The table belongs to another topic, or to an earlier topic of this name."
-                    + " Set iceberg.table to another name, or drop the table");
-        }
+        Tables.Version table = ownership.open();
         known = table.progress();
         return table;
     }
@@ -162,7 +159,8 @@ public final class Committer {
         List<Long> offsets = IntStream.range(0, brokers.partitions())
                 .mapToObj(progress::offset)
                 .toList();
-        return new ExportTableRequest(target.topicId(), target.table(), tableId, offsets, partitions, backlog);
+        return new ExportTableRequest(
+                target.topicId(), target.table(), tableId, offsets, partitions, backlog, progress.leaderEpochs());
     }
 
     private ExportTableResponse noAnswer(Throwable failure) {
@@ -178,6 +176,7 @@ public final class Committer {
         }
         round = null;
         Progress reached = lock.call(() -> commit(current));
+        ownership.resolveDivergence(current);
         announce(request(current.tableId, reached, List.of()));
 
         known = reached;
@@ -215,9 +214,7 @@ public final class Committer {
     /** Appends the exports that continue the table, and returns its progress after that. */
     private Progress commit(Round current) {
         List<Export> exports = current.exports();
-        if (exports.stream()
-                .flatMap(export -> export.ranges().stream())
-                .allMatch(range -> range.from() == range.to())) {
+        if (exports.stream().flatMap(export -> export.ranges().stream()).noneMatch(current.start::isChangedBy)) {
             return current.start;
         }
         for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {

@@ -91,6 +91,20 @@ final class Round {
                 .anyMatch(range -> range.from() < range.to() && range.to() < range.stableOffset());
     }
 
+    /** The ranges whose logs have lost records that the table has, by partition. */
+    List<Range> diverged() {
+        Map<Integer, Range> ranges = new TreeMap<>();
+        exports.keySet().stream()
+                .flatMap(List::stream)
+                .filter(range -> range.divergedOffset() >= 0)
+                .forEach(range -> ranges.put(range.partition(), range));
+        return List.copyOf(ranges.values());
+    }
+
+    void setProblem(String cause) {
+        problem = cause;
+    }
+
     boolean coversAllPartitions() {
         return stableOffsets.size() >= partitions;
     }

@@ -1,14 +1,15 @@
 package io.flotilla.iceberg.commit;
 
 import io.flotilla.iceberg.progress.Progress;
+import io.flotilla.iceberg.progress.Target;
 import io.flotilla.wire.message.ExportTableResponse.File;
 import java.util.List;
 import java.util.UUID;
 
 /** The catalog, as a committer needs it. Thread-safe. Calls block, and throw if the catalog or the store fails. */
 public interface Tables {
-    /** Returns a table's current version. Creates a missing table with the given progress. */
-    Version open(String table, Progress initial);
+    /** Returns a table's current version. Creates a missing table, or claims an empty one, with the given progress. */
+    Version open(Target target, Progress initial);
 
     /** A table as it was at one moment. */
     interface Version {

@@ -11,6 +11,7 @@ import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.table.CommittedRecords;
 import io.flotilla.iceberg.catalog.CatalogClient;
+import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.rows.Decoding;
 import io.flotilla.iceberg.rows.TableWriter;
 import io.flotilla.wire.message.ExportTableResponse.Export;
@@ -67,6 +68,7 @@ public final class Exporter {
             return new Export(
                     startedMs, exporter.cursors.stream().map(Cursor::copied).toList(), files, exporter.problem);
         } catch (RuntimeException | Error e) {
+            catalog.noteFailure(e);
             return new Export(
                     startedMs,
                     exporter.cursors.stream().map(Cursor::empty).toList(),
@@ -101,11 +103,18 @@ public final class Exporter {
         if (first == null) {
             return;
         }
-        if (offset > first.lastStableOffset()) {
+        long commonEnd = core.tables()
+                .commonEnd(
+                        new PartitionId(job.target().topicId(), partition),
+                        offset,
+                        Progress.leaderEpoch(job.leaderEpochs(), partition))
+                .orTimeout(READ_TIMEOUT_SECONDS, SECONDS)
+                .join();
+        if (commonEnd >= offset && offset > first.lastStableOffset()) {
             problem = "The table has partition " + partition + " up to offset " + offset + ", but the log ends at "
                     + first.lastStableOffset() + ". Set iceberg.table to another name, or roll the table back";
         } else {
-            cursors.add(new Cursor(partition, offset, first.lastStableOffset()));
+            cursors.add(new Cursor(partition, offset, first, commonEnd < offset ? commonEnd : -1));
         }
     }
 
@@ -169,6 +178,11 @@ public final class Exporter {
         private final long from;
         private final long end;
 
+        /** From where the log has lost the table's records; -1 if it has not. */
+        private final long divergedOffset;
+
+        private int leaderEpoch;
+
         /** The writer has exactly the records from {@link #from} up to here. */
         private long next;
 
@@ -178,15 +192,17 @@ public final class Exporter {
         /** Whether the writer was full before the last read's last record. */
         private boolean cutShort;
 
-        Cursor(int partition, long from, long end) {
+        Cursor(int partition, long from, CommittedRecords first, long divergedOffset) {
             this.partition = partition;
             this.from = from;
             this.next = from;
-            this.end = end;
+            this.end = first.lastStableOffset();
+            this.leaderEpoch = first.leaderEpoch();
+            this.divergedOffset = divergedOffset;
         }
 
         boolean isBehind() {
-            return next < end;
+            return divergedOffset < 0 && next < end;
         }
 
         void copyUntil(long deadlineNanos) {
@@ -195,9 +211,10 @@ public final class Exporter {
                 if (records == null) {
                     return;
                 }
-                skipped += records.skippedOffsets();
+                leaderEpoch = records.leaderEpoch();
                 next = records.nextOffset();
                 records.forEach(this::write);
+                skipped += records.skippedBelow(next);
             }
         }
 
@@ -214,11 +231,11 @@ public final class Exporter {
         }
 
         Range copied() {
-            return new Range(partition, from, next, skipped, end, errorRows);
+            return new Range(partition, from, next, skipped, end, errorRows, leaderEpoch, divergedOffset);
         }
 
         Range empty() {
-            return new Range(partition, from, from, 0, end, 0);
+            return new Range(partition, from, from, 0, end, 0, leaderEpoch, divergedOffset);
         }
     }
 }

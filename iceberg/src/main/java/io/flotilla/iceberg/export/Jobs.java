@@ -93,7 +93,7 @@ public final class Jobs {
                 offsets.put(missing.get(i), request.offsets().get(missing.get(i)));
             }
             AtomicBoolean cancelled = new AtomicBoolean();
-            Job job = new Job(target, request.tableId(), offsets, cancelled::get);
+            Job job = new Job(target, request.tableId(), offsets, request.leaderEpochs(), cancelled::get);
             entries.add(new Entry(job, now, cancelled, exporter.apply(job)));
         }
         return count > 0;

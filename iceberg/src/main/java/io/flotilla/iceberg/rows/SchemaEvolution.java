@@ -6,6 +6,7 @@ import io.flotilla.schemas.model.DataType;
 import io.flotilla.schemas.model.DataType.Scalar;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
@@ -30,19 +31,21 @@ final class SchemaEvolution {
     private static final String PLACEHOLDER = "_empty";
 
     private final Schema schema;
+    private final boolean lowerCase;
     private final boolean typedColumns;
     private final List<Consumer<UpdateSchema>> changes = new ArrayList<>();
     /** Also serves as a provisional id, which Iceberg replaces. */
     private int newColumns;
 
-    private SchemaEvolution(Schema schema, boolean typedColumns) {
+    private SchemaEvolution(Schema schema, boolean typedColumns, boolean lowerCase) {
+        this.lowerCase = lowerCase;
         this.schema = schema;
         this.typedColumns = typedColumns;
     }
 
     /** Whether the table has a column for every field of the type. */
     static boolean hasColumns(Schema schema, DataType.Struct type) {
-        SchemaEvolution plan = new SchemaEvolution(schema, false);
+        SchemaEvolution plan = new SchemaEvolution(schema, false, false);
         plan.extend(null, schema.asStruct(), type);
         return plan.newColumns == 0;
     }
@@ -67,7 +70,10 @@ final class SchemaEvolution {
         CommitFailedException conflict = null;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Schema schema = table.schema();
-            SchemaEvolution plan = new SchemaEvolution(schema, typedColumns);
+            SchemaEvolution plan = new SchemaEvolution(
+                    schema,
+                    typedColumns,
+                    Boolean.parseBoolean(table.properties().get(TableLayout.LOWER_CASE_COLUMNS)));
             if (named && typedColumns && schema.asStruct().caseInsensitiveField(TableLayout.RECORD_TYPE) == null) {
                 plan.changes.add(update -> update.addColumn(
                         TableLayout.RECORD_TYPE, Types.StringType.get(), "The name of the value's record or message"));
@@ -161,8 +167,12 @@ final class SchemaEvolution {
     }
 
     private NestedField newColumn(ColumnNames names, DataType.Field field) {
+        String name = names.newName(field);
         return NestedField.optional(
-                ++newColumns, names.newName(field), newType(field.type()), ColumnNames.comment(field));
+                ++newColumns,
+                lowerCase ? name.toLowerCase(Locale.ROOT) : name,
+                newType(field.type()),
+                ColumnNames.comment(field));
     }
 
     private Type newType(DataType type) {

@@ -3,6 +3,7 @@ package io.flotilla.iceberg.rows;
 import static org.apache.iceberg.types.Types.NestedField.optional;
 import static org.apache.iceberg.types.Types.NestedField.required;
 
+import io.flotilla.broker.config.iceberg.IcebergTopic.Partitioning;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordHeader;
@@ -23,9 +24,11 @@ import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.iceberg.types.Types.StructType;
+import org.apache.iceberg.util.DateTimeUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * instance knows where they are in one version of a table's schema, and is immutable.
  */
 public final class TableLayout {
+    /** The table property that, if true, gives new columns lower-case names. */
+    public static final String LOWER_CASE_COLUMNS = "flotilla.lower-case-columns";
+
     static final String KAFKA = "_kafka";
     static final String VALUE = "_value";
     static final String ERROR = "_error";
@@ -76,6 +82,8 @@ public final class TableLayout {
     private final int valueAt;
     private final int errorAt;
     /** -1 if the table has no such column. */
+    private final int dayAt;
+    /** -1 if the table has no such column. */
     private final int recordTypeAt;
 
     TableLayout(Schema tableSchema) {
@@ -84,6 +92,10 @@ public final class TableLayout {
         this.kafkaAt = position(tableSchema, KAFKA);
         this.valueAt = position(tableSchema, VALUE);
         this.errorAt = position(tableSchema, ERROR);
+        NestedField day = tableSchema.asStruct().caseInsensitiveField(DAY);
+        this.dayAt = day != null && day.type().equals(Types.DateType.get())
+                ? tableSchema.columns().indexOf(day)
+                : -1;
         NestedField recordType = tableSchema.asStruct().caseInsensitiveField(RECORD_TYPE);
         boolean isOurs = recordType != null
                 && recordType.type().equals(Types.StringType.get())
@@ -91,8 +103,7 @@ public final class TableLayout {
         this.recordTypeAt = isOurs ? tableSchema.columns().indexOf(recordType) : -1;
         for (NestedField column : tableSchema.columns()) {
             if (column.isRequired() && !column.name().equalsIgnoreCase(KAFKA)) {
-                throw new IllegalStateException("The table's column " + column.name()
-                        + " is required, but a record may lack it. Make the column optional");
+                throw mustBeOptional(column.name());
             }
         }
     }
@@ -102,9 +113,23 @@ public final class TableLayout {
         return SCHEMA;
     }
 
-    /** The partitioning of a new table. */
+    /** The default partitioning. */
     public static PartitionSpec spec() {
         return PartitionSpec.builderFor(SCHEMA).day(TIMESTAMP, DAY).build();
+    }
+
+    /** The partitioning of a new table, whose schema is the result's. */
+    public static PartitionSpec spec(Partitioning partitioning) {
+        Schema day =
+                new Schema(optional(SCHEMA.highestFieldId() + 1, DAY, Types.DateType.get(), "The record's day in UTC"));
+        PartitionSpec.Builder byColumn = PartitionSpec.builderFor(TypeUtil.join(SCHEMA, day));
+        return switch (partitioning) {
+            case AUTO -> spec();
+            case NONE -> PartitionSpec.builderFor(SCHEMA).build();
+            case DAY -> byColumn.identity(DAY).build();
+            case MONTH -> byColumn.month(DAY).build();
+            case YEAR -> byColumn.year(DAY).build();
+        };
     }
 
     /** The properties of a new table. */
@@ -127,6 +152,26 @@ public final class TableLayout {
     /** Returns the table's layout, or throws {@link IllegalStateException} with advice if records do not fit the table. */
     public static TableLayout check(Table table) {
         return new TableLayout(table.schema());
+    }
+
+    /** Like {@link #check}, and also refuses nested columns that cannot hold a null. */
+    public static void checkUserCreated(Table table) {
+        Schema schema = check(table).tableSchema;
+        Map<Integer, Integer> parents = TypeUtil.indexParents(schema.asStruct());
+        parents.forEach((id, parent) -> {
+            NestedField own = SCHEMA.caseInsensitiveFindField(schema.findColumnName(id));
+            boolean neverNull = own == null
+                    ? schema.findType(parent) instanceof Types.MapType map && map.keyId() == id
+                    : own.isRequired();
+            if (schema.findField(id).isRequired() && !neverNull) {
+                throw mustBeOptional(schema.findColumnName(id));
+            }
+        });
+    }
+
+    private static IllegalStateException mustBeOptional(String column) {
+        return new IllegalStateException(
+                "The table's column " + column + " is required, but a record may lack it. Make the column optional");
     }
 
     /** Whether Flotilla or the query engines use this lower-case name for a column of their own. */
@@ -156,6 +201,9 @@ public final class TableLayout {
         }
         long millis = record.timestamp();
         boolean valid = millis != RecordBatch.NO_TIMESTAMP && millis >= MIN_TIMESTAMP && millis <= MAX_TIMESTAMP;
+        if (dayAt >= 0 && valid) {
+            row.set(dayAt, DateTimeUtil.microsToDays(millis * 1_000));
+        }
         row.set(
                 kafkaAt,
                 Row.of(
@@ -231,7 +279,7 @@ public final class TableLayout {
             }
         }
         throw new IllegalStateException("The table has no column " + name + " of type " + expected
-                + ". Restore the column, or set iceberg.table to a new name");
+                + ". Add the column, or set iceberg.table to a new name");
     }
 
     /** Leaves out ids and comments, which catalogs and users may choose. */

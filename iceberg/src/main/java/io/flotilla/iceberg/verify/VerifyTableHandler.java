@@ -71,7 +71,12 @@ public final class VerifyTableHandler implements Handler<VerifyTableRequest, Ver
         if (!IcebergTopic.of(topic.configs()).isOn()) {
             throw new ApiException(ErrorCode.INVALID_CONFIG, "The topic has iceberg.mode=off");
         }
-        return new Verifier(core, catalog, topic, request).run();
+        try {
+            return new Verifier(core, catalog, topic, request).run();
+        } catch (RuntimeException e) {
+            catalog.noteFailure(e);
+            throw e;
+        }
     }
 
     @Override

@@ -17,7 +17,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.catalog.Catalog.TableBuilder;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
@@ -47,6 +49,20 @@ public final class CatalogServer implements AutoCloseable {
     /** Null if the server needs no login. */
     private volatile Login login;
 
+    private volatile Function<Request, Object> rules = request -> null;
+
+    record Request(String path, String authorization, String body) {}
+
+    static final class Refusal extends RuntimeException {
+        private static final long serialVersionUID = 1;
+        private final int status;
+
+        Refusal(int status, String message) {
+            super(message);
+            this.status = status;
+        }
+    }
+
     private record Login(String clientSecret, String token) {}
 
     public CatalogServer() throws IOException {
@@ -63,6 +79,37 @@ public final class CatalogServer implements AutoCloseable {
     public Map<String, String> clientProperties() {
         return Map.of(
                 "uri", "http://127.0.0.1:" + server.getAddress().getPort(), "io-impl", InMemoryFileIO.class.getName());
+    }
+
+    /** Those of a client whose S3 requests come to this server too. */
+    Map<String, String> s3ClientProperties() {
+        String uri = clientProperties().get("uri");
+        return Map.of(
+                "uri",
+                uri,
+                "s3.endpoint",
+                uri,
+                "client.region",
+                "eu-west-1",
+                "s3.access-key-id",
+                "demo",
+                "s3.secret-access-key",
+                "made-up");
+    }
+
+    /** Shows each request to the rules, which return a response, throw a {@link Refusal}, or return null to pass it on. */
+    void intercept(Function<Request, Object> newRules) {
+        rules = newRules;
+    }
+
+    /** Starts a user's table in a new namespace. */
+    TableBuilder buildTable(String name, Schema schema) {
+        catalog.createNamespace(TableIdentifier.parse(name).namespace());
+        return catalog.buildTable(TableIdentifier.parse(name), schema);
+    }
+
+    void setLocation(String namespace, String location) {
+        catalog.setProperties(Namespace.of(namespace), Map.of("location", location));
     }
 
     /** The table as another engine sees it. */
@@ -100,7 +147,7 @@ public final class CatalogServer implements AutoCloseable {
                 case "NotAuthorizedException" -> 401;
                 case "NoSuchTableException", "NoSuchNamespaceException" -> 404;
                 case "CommitFailedException", "AlreadyExistsException" -> 409;
-                default -> 500;
+                default -> e instanceof Refusal refusal ? refusal.status : 500;
             };
             response = ErrorResponse.builder()
                     .responseCode(status)
@@ -118,6 +165,11 @@ public final class CatalogServer implements AutoCloseable {
     private Object authenticateAndRoute(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         byte[] body = exchange.getRequestBody().readAllBytes();
+        String header = exchange.getRequestHeaders().getFirst("Authorization");
+        Object response = rules.apply(new Request(path, header, new String(body, StandardCharsets.UTF_8)));
+        if (response != null) {
+            return response;
+        }
         Login required = login;
         if (path.equals("/v1/oauth/tokens")) {
             String form = new String(body, StandardCharsets.UTF_8);
@@ -126,7 +178,6 @@ public final class CatalogServer implements AutoCloseable {
             }
             return Map.of("access_token", required.token(), "token_type", "bearer");
         }
-        String header = exchange.getRequestHeaders().getFirst("Authorization");
         if (required != null && !("Bearer " + required.token()).equals(header)) {
             throw new NotAuthorizedException("refused %s", header);
         }

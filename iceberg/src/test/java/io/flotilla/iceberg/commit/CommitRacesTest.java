@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.iceberg.IcebergTopic;
+import io.flotilla.iceberg.TableCluster;
 import io.flotilla.iceberg.catalog.CatalogClient;
 import io.flotilla.iceberg.catalog.CatalogServer;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.progress.Target;
 import io.flotilla.iceberg.rows.TableLayout;
+import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.ExportTableRequest;
 import io.flotilla.wire.message.ExportTableResponse;
 import io.flotilla.wire.message.ExportTableResponse.Export;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +50,8 @@ final class CommitRacesTest {
     private UUID topicId = new UUID(1, 1);
     private long maxMetadataBytes = Long.MAX_VALUE;
     private volatile long logEnd;
+    private String code = "";
+    private ClusterRestoreRecord restore;
 
     CommitRacesTest() throws IOException {
         commitUpTo(100);
@@ -141,6 +146,41 @@ final class CommitRacesTest {
         assertStops("another topic");
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {80, 100, 120})
+    void aRestoredTopicContinuesWhereTheHistoriesPart(long restoredEnd) throws IOException {
+        restoreAs(new UUID(2, 2), restoredEnd);
+        String problem = problem();
+        assertThat(problem)
+                .contains("rehearsal", restoredEnd < 100 ? "from offset 80 to 99" : "not ahead")
+                .doesNotContain("drop");
+        assertThat(rows()).isEqualTo(100);
+
+        code = TableCluster.continueCode(problem);
+        commitUpTo(300);
+        commitUpTo(400);
+        assertThat(rows()).isEqualTo(400 + Math.max(0, 100 - restoredEnd));
+
+        restoreAs(new UUID(3, 3), 400);
+        assertThat(problem()).as("a later restore inherits the setting").contains("rehearsal");
+    }
+
+    @Test
+    void aRunningSourceKeepsItsTable() throws IOException {
+        restoreAs(new UUID(2, 2), 100);
+        code = TableCluster.continueCode(problem());
+        topicId = restore.sourceTopicId();
+        commitUpTo(200);
+        topicId = restore.topicId();
+        assertThat(problem()).contains("rehearsal");
+        assertThat(rows()).isEqualTo(200);
+    }
+
+    private void restoreAs(UUID newId, long end) {
+        restore = new ClusterRestoreRecord(newId, topicId, 1, List.of(end));
+        topicId = newId;
+    }
+
     @Test
     void aDroppedTablesCommitDoesNotReachItsSuccessor() throws IOException {
         server.interceptNextCommit(late -> {
@@ -170,7 +210,7 @@ final class CommitRacesTest {
     @Test
     void largeMetadataIsParsedByOneThreadAtATime() throws InterruptedException {
         try (CatalogClient limited = new CatalogClient(server.clientProperties(), 1_500)) {
-            Tables.Version version = limited.open(TABLE, Progress.initial(topicId, 1));
+            Tables.Version version = limited.open(target(), Progress.initial(topicId, 1));
             Thread loader = new Thread(() -> limited.load(TABLE));
             CompletableFuture<Boolean> waited = new CompletableFuture<>();
             server.interceptNextCommit(commit -> {
@@ -187,10 +227,14 @@ final class CommitRacesTest {
         }
     }
 
-    private void assertStops(String cause) throws IOException {
+    private String problem() {
         Committer committer = commitUpTo(300);
         committer.step().join();
-        assertThat(committer.status().problem()).contains(cause, "iceberg.table");
+        return committer.status().problem();
+    }
+
+    private void assertStops(String cause) throws IOException {
+        assertThat(problem()).contains(cause, "iceberg.table");
         assertThat(rows()).isEqualTo(100);
     }
 
@@ -222,9 +266,13 @@ final class CommitRacesTest {
         return committer;
     }
 
+    private Target target() {
+        return new Target(topicId, "orders", TABLE, IcebergTopic.of(Map.of("iceberg.continue", code)));
+    }
+
     private Committer committer() {
         return new Committer(
-                new Target(topicId, "orders", TABLE, IcebergTopic.of(Map.of())),
+                target(),
                 new OneLeader(),
                 new Committer.Context(
                         client, Runnable::run, new ManualClock(), 1000, maxMetadataBytes, Throwable::toString));
@@ -232,6 +280,11 @@ final class CommitRacesTest {
 
     /** Exports at once, to a file that exists only as metadata. */
     private final class OneLeader implements Brokers {
+        @Override
+        public Optional<ClusterRestoreRecord> restore() {
+            return Optional.ofNullable(restore);
+        }
+
         @Override
         public int partitions() {
             return 1;
@@ -257,7 +310,8 @@ final class CommitRacesTest {
                     .build();
             List<File> files = List.of(
                     new File(ContentFileParser.toJson(file, TableLayout.spec()).getBytes(UTF_8)));
-            Export export = new Export(0, List.of(new Range(0, from, logEnd, 0, logEnd, 0)), files, null);
+            Export export = new Export(
+                    0, List.of(new Range(0, from, logEnd, 0, logEnd, 0, Progress.NO_EPOCH, -1)), files, null);
             return CompletableFuture.completedFuture(new ExportTableResponse((short) 0, null, false, List.of(export)));
         }
     }

@@ -141,7 +141,7 @@ final class CommitSeedsTest {
             job.offsets().forEach((partition, from) -> {
                 long end = ends.get(partition);
                 long to = fails() ? from : Math.min(end, from + 1 + random.nextInt(50));
-                ranges.add(new Range(partition, from, to, 0, end, 0));
+                ranges.add(new Range(partition, from, to, 0, end, 0, 1, -1));
                 if (to > from) {
                     files.add(new File(
                             (job.tableId() + " " + partition + " " + Math.max(0, from) + " " + to).getBytes(UTF_8)));
@@ -172,7 +172,7 @@ final class CommitSeedsTest {
         }
 
         @Override
-        public Version open(String table, Progress initial) {
+        public Version open(Target target, Progress initial) {
             return unreliably(() -> {
                 if (current == null) {
                     current = new Snapshot(null, new UUID(0, random.nextLong()), initial, new long[64]);

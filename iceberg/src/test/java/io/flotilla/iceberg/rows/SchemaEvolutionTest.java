@@ -56,6 +56,17 @@ class SchemaEvolutionTest {
     }
 
     @Test
+    void aTableMayAskForLowerCaseNames() throws Exception {
+        table.load()
+                .updateProperties()
+                .set(TableLayout.LOWER_CASE_COLUMNS, "true")
+                .commit();
+        table.add(integers("userId", "USERID"), "{'userId':1,'USERID':2}");
+        assertThat(table.values()).containsExactly("1, 2");
+        assertThat(table.columns()).isEqualTo("userid: long, userid_2: long");
+    }
+
+    @Test
     void aCatalogMayLowerCaseNamesAndLoseComments() throws Exception {
         SchemaId id = integers("userId");
         table.add(id, "{'userId':1}");

@@ -82,13 +82,13 @@ final class UpkeepFixture implements Clock, AutoCloseable {
     /** Commits the next two offsets in one file, so many times. */
     void export(int commits) {
         for (int i = 0; i < commits; i++) {
-            Tables.Version version = client.open(NAME, Progress.initial(TOPIC, 1));
+            Tables.Version version = client.open(target(TOPIC, "auto"), Progress.initial(TOPIC, 1));
             long from = version.progress().offset(0);
             long first = Math.max(0, from);
             File file = new File(ContentFileParser.toJson(write(first, first + 1), table().spec())
                     .getBytes(UTF_8));
             Progress next = version.progress()
-                    .after(List.of(new Range(0, from, first + 2, 0, first + 2, 0)), 0)
+                    .after(List.of(new Range(0, from, first + 2, 0, first + 2, 0, 1, -1)), 0)
                     .orElseThrow();
             assertThat(version.append(List.of(file), next)).isTrue();
         }

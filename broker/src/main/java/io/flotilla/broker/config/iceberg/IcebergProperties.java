@@ -20,6 +20,7 @@ public final class IcebergProperties {
             "warehouse",
             "prefix",
             "scope",
+            "header.X-Iceberg-Access-Delegation",
             "io-impl",
             "rest.auth.type",
             "rest.sigv4-enabled",

@@ -33,7 +33,11 @@ public final class TableHold {
     private final Wait compaction = new Wait("compaction");
     private IcebergTopic settings;
     private long exportedOffset = UNKNOWN;
-    private long firstHeldOffset = Long.MAX_VALUE;
+
+    // What the log had deleted and compacted when the table began, which is no gap. After a restart they are 0, so no
+    // gap goes unreported.
+    private long initialLogStart;
+    private long initialCleanedOffset;
 
     public TableHold(String name, PartitionLog log, Clock clock, IcebergTopic settings) {
         this.name = name;
@@ -45,7 +49,9 @@ public final class TableHold {
     /** Returns the hold for changed settings: a new one if they concern another table. */
     public TableHold with(IcebergTopic changed) {
         if (changed.isOn() != settings.isOn() || !changed.table().equals(settings.table())) {
-            return new TableHold(name, log, clock, changed);
+            TableHold hold = new TableHold(name, log, clock, changed);
+            hold.beginTable();
+            return hold;
         }
         settings = changed;
         return this;
@@ -53,24 +59,31 @@ public final class TableHold {
 
     /** The table has the records below this offset. It falls when a user rolls the table back. */
     public void exported(long nextOffset) {
-        exportedOffset = nextOffset;
-        if (nextOffset != UNKNOWN) {
-            firstHeldOffset = Long.MAX_VALUE;
+        if (nextOffset == UNKNOWN && exportedOffset != UNKNOWN) {
+            beginTable(); // A user dropped the old one.
         }
+        exportedOffset = nextOffset;
     }
 
-    /** The log start when retention began to wait for a table without progress, where that table's gap begins; else {@link Long#MAX_VALUE}. */
-    public long firstHeldOffset() {
-        return firstHeldOffset;
+    private void beginTable() {
+        initialLogStart = log.logStartOffset();
+        initialCleanedOffset = log.cleanedOffset();
+    }
+
+    /** The first offset that a table without progress needs. */
+    public long initialLogStart() {
+        return initialLogStart;
+    }
+
+    /** The offset from which the table needs the records that compaction would remove. */
+    public long initialCleanedOffset() {
+        return initialCleanedOffset;
     }
 
     /** Returns how far retention may move the log start toward an offset. The records below that offset start to wait. */
     public long limitRetention(long dueOffset) {
         if (!settings.isOn()) {
             return dueOffset;
-        }
-        if (exportedOffset == UNKNOWN && dueOffset > log.logStartOffset()) {
-            firstHeldOffset = Math.min(firstHeldOffset, log.logStartOffset());
         }
         return retention.limit(dueOffset);
     }
