@@ -6,6 +6,9 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.tier.generation.Generations;
+import io.flotilla.broker.tier.generation.SavedGeneration;
+import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.Origin;
@@ -161,6 +164,31 @@ class LostObjectsTest {
 
         tier.store.expire(key -> key.startsWith(Backups.manifestFolder(origin)));
         tier.check();
+    }
+
+    @Test
+    void aCopyFromARepeatedTermIsKeptAndNeverContinued() throws IOException {
+        BackupCluster backup = new BackupCluster(Variant.RIGHT);
+        backup.put("key", "value");
+        backup.cluster.settle();
+        RemoteObject own = backup.saved().objects().get(0);
+        int term = own.term() + 1;
+        RemoteObject foreign = new RemoteObject(backup.origin, 0, 1, term, 7, own.size(), own.indexBytes(), 0, 0);
+        backup.store.objects().put(foreign.copyKey(), backup.store.objects().get(own.copyKey()));
+        backup.cluster.brokers.broker(backup.tier.leader()).kill();
+        new Generations(backup.store, backup.origin)
+                .save(new SavedGeneration(term, 0, Generation.EMPTY.plus(foreign, own.term(), 0, 0)), 9);
+        backup.cluster.run(3_000);
+        assertThat(status(backup.tier).partitions().get(0).problem()).contains("newer than the log");
+
+        backup.cluster.brokers.all().stream()
+                .filter(broker -> !broker.isRunning())
+                .forEach(SimBroker::start);
+        backup.cluster.run(2_000);
+        elect(backup.tier);
+        backup.cluster.run(4_000);
+        assertThat(backup.saved().objects()).isNotEmpty().doesNotContain(foreign);
+        assertThat(backup.objectKeys()).contains(foreign.copyKey());
     }
 
     @ParameterizedTest

@@ -100,11 +100,27 @@ final class PartitionCopy {
 
     private Optional<SavedGeneration> read(ObjectStore objects) throws IOException {
         try {
-            return new Generations(objects, leader.origin()).newest();
+            Generations generations = new Generations(objects, leader.origin());
+            Optional<SavedGeneration> found = generations.newest();
+            return found.isPresent() && isOfAnotherHistory(generations, found.get())
+                    ? Optional.of(SavedGeneration.NONE)
+                    : found;
         } catch (CorruptObjectException e) {
             LOG.warn("{}: copying its log again. {}", leader.replica().name(), e.getMessage());
             return Optional.of(SavedGeneration.NONE);
         }
+    }
+
+    /**
+     * Only the leader that repeats the term of a copy's last upload can tell that the copy is foreign: its own records will soon have
+     * the same offsets and epoch. So it sets the copy aside, and its successors recognize that. Blocks.
+     */
+    private boolean isOfAnotherHistory(Generations generations, SavedGeneration found) throws IOException {
+        if (found.lastUploadTerm() == leader.term()
+                && FormatGate.SUPERSEDED_GENERATIONS.isOpenAt(formatVersion.getAsInt())) {
+            generations.saveSuperseded(found);
+        }
+        return found.term() < leader.term() && generations.superseded().equals(Optional.of(found));
     }
 
     /** Sets aside a saved generation with records that the log has lost, so that a new one can start. */

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The last part of an object's key: {@code BASE-END-TERM-NONCE.records}. Names sort by offset. No name is written twice, because the
+ * The last part of an object's key: {@code BASE-END-TERM-NONCE.records}. Names sort by offset. No two objects share a name, because the
  * term tells leaders apart and the nonce the attempts of one leader.
  *
  * @param baseOffset offset of the first record

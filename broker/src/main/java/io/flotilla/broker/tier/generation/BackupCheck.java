@@ -28,7 +28,7 @@ public record BackupCheck(long nextOffset, long endOffset, long bytes, List<Stri
             ObjectStore store, Origin origin, long offset, Executor threads, BooleanSupplier timeIsUp)
             throws IOException {
         RestorePoints points = new RestorePoints(store);
-        RestorePoint point = points.saved(origin);
+        RestorePoint point = points.expected(origin);
         List<String> problems = new ArrayList<>(point.problems());
         long next = Math.max(offset, point.startOffset());
         long bytes = 0;

@@ -88,7 +88,7 @@ public final class RestorePoints {
     }
 
     /** Leaders save a list of objects even for an empty partition, so a partition without one is not known to be empty. */
-    private RestorePoint expected(Origin source) throws IOException {
+    RestorePoint expected(Origin source) throws IOException {
         RestorePoint saved = saved(source);
         boolean isOwn =
                 saved.objects().stream().anyMatch(object -> object.origin().equals(source));
