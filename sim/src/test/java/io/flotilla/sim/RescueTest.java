@@ -111,7 +111,9 @@ class RescueTest {
     }
 
     private void assertRescuedForGood() {
-        assertThat(rescue().errorMessage()).isNull();
+        RescueTopicResponse response = rescue();
+        assertThat(response.errorMessage()).isNull();
+        assertThat(response.partitions().get(0).problems()).isEmpty();
         run(DELAY_MS + 3_000);
         assertThat(stored()).doesNotContainAnyElementsOf(objects);
         assertThat(BackupCluster.records(rescued(), cluster::runUntil)).isEqualTo(records);

@@ -45,7 +45,13 @@ public final class PartitionRescue {
         RestorePoints points = new RestorePoints(store);
         // Objects enter the undo list before they leave the backup.
         RestorePoint saved = points.saved(source);
-        for (DeletedRange range : UndoList.read(store, source).retain(wanted).ranges()) {
+        UndoList list = UndoList.read(store, source);
+        if (saved.objects().isEmpty()
+                && list.ranges().stream().anyMatch(range -> range.cause() == DeletedRange.Cause.SWITCHED_OFF)) {
+            // The objects of an ended backup look like an unfinished first copy, which would count as a problem.
+            saved = new RestorePoint(saved.tiered(), saved.copy(), List.of());
+        }
+        for (DeletedRange range : list.retain(wanted).ranges()) {
             add(range.startOffset(), range.objects(), range.tiered(), range.epochs());
         }
         if (objects.isEmpty()) {
