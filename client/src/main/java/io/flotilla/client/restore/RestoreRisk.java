@@ -5,7 +5,9 @@ import java.util.stream.Collectors;
 
 /** What stops a restore before it changes anything, unless the operator accepts it. */
 public enum RestoreRisk {
-    NO_ACLS("topics would return without their ACLs", "Set up the ACLs first, or add --without-acls."),
+    NO_ACLS(
+            "topics would return without their ACLs",
+            "Fix that, or protect the topics yourself and add --without-acls."),
     NO_STATE(
             "applications would resume without their state, and compute wrong results",
             "To go on, add --without-state, and reset them before they start."),

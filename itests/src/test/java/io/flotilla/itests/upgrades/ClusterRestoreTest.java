@@ -89,10 +89,14 @@ final class ClusterRestoreTest {
     private void fill() throws Exception {
         start();
         register("jobs-value", "Job");
-        cli.out("topic create jobs --partitions 2 --config backup.enable=true");
         cli.out("topic create scratch --partitions 3 --config retention.ms=5000");
         cli.out("quota create --user ann producer_byte_rate=1048576");
         cli.out("cluster config set remote.storage.delete.delay.ms=3600000");
+        createJobs();
+    }
+
+    private void createJobs() throws Exception {
+        cli.out("topic create jobs --partitions 2 --config backup.enable=true");
         new Clients(cluster.bootstrap()).produce(new TopicPartition("jobs", 0), "a", "b", "c");
         cli.out("group seek billing --create consumer --topic jobs --partition 0 --to-offset 1");
         cli.out("group seek workers --create share --topic jobs --partition 0 --to-offset 2");
@@ -227,6 +231,17 @@ final class ClusterRestoreTest {
         assertThat(cli.failure("cluster restore --yes --again"))
                 .contains(store.relativize(state).toString());
         assertThat(cli.out("consume jobs --from-beginning --until-end").lines()).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    @Tag("full")
+    void theBucketOfTheFirstReleaseWithBackupsRestoresWhole() throws Exception {
+        start(Release.build(Release.FOURTH_COMMIT), Map.of("share.coordinator.state.topic.num.partitions", "2"));
+        createJobs();
+        loseDisk();
+
+        cli.out("cluster restore --yes");
+        assertJobsResume();
     }
 
     @ParameterizedTest
