@@ -47,6 +47,7 @@ final class CommitRacesTest {
     @AutoClose
     private final CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE);
 
+    private final ManualClock clock = new ManualClock();
     private UUID topicId = new UUID(1, 1);
     private long maxMetadataBytes = Long.MAX_VALUE;
     private volatile long logEnd;
@@ -111,6 +112,17 @@ final class CommitRacesTest {
         assertThat(rows()).isEqualTo(applied ? 200 : 100);
         committer.step().join();
         assertThat(rows()).isEqualTo(200);
+    }
+
+    @Test
+    void aCommitterThatWasPausedForADayCommitsNoOldFile() throws IOException {
+        server.interceptNextCommit(commit -> {
+            clock.nowMs += 86_400_000;
+            table().newAppend().commit();
+            return commit.get();
+        });
+        commitUpTo(200);
+        assertThat(rows()).isEqualTo(100);
     }
 
     @Test
@@ -274,8 +286,7 @@ final class CommitRacesTest {
         return new Committer(
                 target(),
                 new OneLeader(),
-                new Committer.Context(
-                        client, Runnable::run, new ManualClock(), 1000, maxMetadataBytes, Throwable::toString));
+                new Committer.Context(client, Runnable::run, clock, 1000, maxMetadataBytes, Throwable::toString));
     }
 
     /** Exports at once, to a file that exists only as metadata. */
