@@ -93,8 +93,7 @@ final class S3UndoTest {
         assertThat(records(topic + "-untrimmed")).isEqualTo(written);
 
         cli.out("topic alter " + topic + " --config retention.ms=7");
-        Await.untilAsserted(() -> assertThat(cli.run("topic restore " + topic + " --as plain --dry-run")
-                        .output())
+        Await.untilAsserted(() -> assertThat(cli.failure("topic restore " + topic + " --as plain --dry-run"))
                 .contains("holds no records"));
         cli.out("topic restore " + topic + " --with-deleted --as " + topic + "-rescued");
         assertThat(records(topic + "-rescued")).isEqualTo(written);
