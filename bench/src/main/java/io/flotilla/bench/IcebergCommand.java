@@ -67,6 +67,9 @@ public final class IcebergCommand implements Callable<Integer> {
             workload.fill();
             session.progress("exporting with iceberg.mode=schema");
             TableExport.Figures ours = workload.withBrokers();
+            session.progress(
+                    "the brokers took %.1f us of CPU per row, and %.1f when warm",
+                    ours.cold().cpuSecondsPerRow() * 1e6, ours.warm().cpuSecondsPerRow() * 1e6);
             session.progress("producing without a table");
             double baseline = workload.produceSteadily();
             session.progress("exporting with the Connect sink");
