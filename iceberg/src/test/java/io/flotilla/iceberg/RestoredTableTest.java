@@ -2,6 +2,7 @@ package io.flotilla.iceberg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.client.admin.ClusterInspector;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.iceberg.catalog.StoredProgress;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
@@ -36,7 +37,7 @@ final class RestoredTableTest {
             cluster.createTopic("t", Map.of("iceberg.mode", "raw", "backup.enable", "true"));
             produce(cluster);
             cluster.awaitRows("flotilla.t", 0, List.of(0L));
-            String clusterId = cluster.admin.describeCluster().clusterId().get();
+            String clusterId = ClusterInspector.inspect(client).clusterId();
             UUID source =
                     StoredProgress.read(cluster.catalog.table("flotilla.t")).topicId();
             var saved = new DescribeSavedTopicRequest(clusterId, source);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.TableIdentifier;
@@ -52,14 +53,14 @@ public final class CatalogClient implements Tables, AutoCloseable {
      * @param properties those of Iceberg's client, such as {@code uri}
      * @param maxMetadataBytes how much of the tables' JSON it parses at once
      */
-    public CatalogClient(Map<String, String> properties, long maxMetadataBytes) {
+    public CatalogClient(Map<String, String> properties, long maxMetadataBytes, LongSupplier nanoTime) {
         this.limiter = new MetadataLimiter(maxMetadataBytes);
         this.properties.putAll(properties);
         if ("urlconnection".equalsIgnoreCase(properties.get(HTTP_CLIENT))) {
             LOG.warn("Ignoring iceberg.catalog.{}: Flotilla has only the Apache client", HTTP_CLIENT);
             this.properties.remove(HTTP_CLIENT);
         }
-        this.login = new CatalogLogin(EnvironmentUtil.resolveAll(properties), System::nanoTime);
+        this.login = new CatalogLogin(EnvironmentUtil.resolveAll(properties), nanoTime);
         SharedLoginManager.register(this.properties, login);
     }
 

@@ -1,9 +1,9 @@
 package io.flotilla.iceberg.catalog;
 
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.rest.HTTPHeaders;
@@ -26,6 +26,8 @@ public final class SharedLoginManager implements AuthManager {
     /** Static, because Iceberg creates managers by reflection and passes them only strings. */
     private static final Map<String, CatalogLogin> LOGINS = new ConcurrentHashMap<>();
 
+    private static final AtomicLong LAST_ID = new AtomicLong();
+
     public SharedLoginManager(String unusedName) {}
 
     /** Changes a client's properties so that it uses the login, if they ask for OAuth with client credentials. */
@@ -37,7 +39,7 @@ public final class SharedLoginManager implements AuthManager {
                 && properties
                         .getOrDefault(type, AuthProperties.AUTH_TYPE_OAUTH2)
                         .equalsIgnoreCase(AuthProperties.AUTH_TYPE_OAUTH2)) {
-            String id = UUID.randomUUID().toString();
+            String id = Long.toString(LAST_ID.incrementAndGet());
             LOGINS.put(id, login);
             properties.put(LOGIN_ID, id);
             properties.put(type, SharedLoginManager.class.getName());

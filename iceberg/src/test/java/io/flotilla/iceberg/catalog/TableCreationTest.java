@@ -149,7 +149,7 @@ final class TableCreationTest {
     }
 
     private Progress open(UUID topicId) {
-        try (CatalogClient client = new CatalogClient(properties, Long.MAX_VALUE)) {
+        try (CatalogClient client = new CatalogClient(properties, Long.MAX_VALUE, System::nanoTime)) {
             return client.open(
                             new Target(topicId, "orders", TABLE, IcebergTopic.of(Map.of())),
                             Progress.initial(topicId, 1))

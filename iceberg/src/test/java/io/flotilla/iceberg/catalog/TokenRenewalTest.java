@@ -74,7 +74,7 @@ final class TokenRenewalTest {
             }
             return answer(request);
         });
-        try (CatalogClient client = new CatalogClient(properties, Long.MAX_VALUE)) {
+        try (CatalogClient client = new CatalogClient(properties, Long.MAX_VALUE, System::nanoTime)) {
             TableCluster.await(() -> {
                 try {
                     client.load("lake.t").io().deleteFile("s3://v1/object");

@@ -45,7 +45,7 @@ final class CommitRacesTest {
     private final CatalogServer server = new CatalogServer();
 
     @AutoClose
-    private final CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE);
+    private final CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE, System::nanoTime);
 
     private final ManualClock clock = new ManualClock();
     private UUID topicId = new UUID(1, 1);
@@ -221,7 +221,7 @@ final class CommitRacesTest {
 
     @Test
     void largeMetadataIsParsedByOneThreadAtATime() throws InterruptedException {
-        try (CatalogClient limited = new CatalogClient(server.clientProperties(), 1_500)) {
+        try (CatalogClient limited = new CatalogClient(server.clientProperties(), 1_500, System::nanoTime)) {
             Tables.Version version = limited.open(target(), Progress.initial(topicId, 1));
             Thread loader = new Thread(() -> limited.load(TABLE));
             CompletableFuture<Boolean> waited = new CompletableFuture<>();

@@ -47,7 +47,8 @@ final class UpkeepFixture implements Clock, AutoCloseable {
     final MemoryPool memory = MemoryPool.standalone(Pool.ICEBERG, 64 << 20, this::nanoTime);
     private final CatalogClient client = new CatalogClient(
             Map.of("uri", server.clientProperties().get("uri"), "io-impl", ListedStore.class.getName()),
-            Long.MAX_VALUE);
+            Long.MAX_VALUE,
+            System::nanoTime);
 
     TableUpkeep upkeep = newUpkeep(TOPIC, "on");
     long clockErrorMs;
