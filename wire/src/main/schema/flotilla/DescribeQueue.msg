@@ -17,3 +17,4 @@ response
     oldestAgeMs        int64   # of the first unfinished batch; -1 if there is none
     locksFull          bool    # share.partition.max.record.locks keeps new records back
     retentionTooShort  bool    # retention.ms may delete records before their delay ends
+    expiredLocks       int64 tag 0  # since the last five minutes without an expiry

@@ -21,3 +21,4 @@ response
       undeliverable      int64
       locksFull          bool
       retentionTooShort  bool
+      expiredLocks       int64 tag 0

@@ -4,20 +4,30 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.Redrive;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
+import io.flotilla.testing.Await;
 import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.DeadLetterHeaders;
+import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +44,7 @@ class RedriveTest {
 
     private final CommandFixture cli = new CommandFixture() {};
     private String name = "";
+    private String topicId = "";
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
@@ -44,6 +55,9 @@ class RedriveTest {
                         "offsets.topic.num.partitions", "1",
                         "transaction.state.log.num.partitions", "1",
                         "share.coordinator.state.topic.num.partitions", "1",
+                        "group.share.min.record.lock.duration.ms", "1000",
+                        "group.share.min.heartbeat.interval.ms", "100",
+                        "group.share.heartbeat.interval.ms", "100",
                         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         "allow.everyone.if.no.acl.found", "true"));
         client = KafkaClient.connect(fixture.bootstrap(), 30_000);
@@ -59,8 +73,9 @@ class RedriveTest {
     void createQueue(TestInfo test) {
         name = test.getTestMethod().orElseThrow().getName();
         succeeds("topic create @ -p 2");
+        topicId = Uuids.text(client.topic(name, false).topicId());
         succeeds("topic create dlq.@ -p 1 -c errors.deadletterqueue.group.enable=true");
-        succeeds("group alter @ -c errors.deadletterqueue.topic.name=dlq.@");
+        succeeds("group alter @ -c errors.deadletterqueue.topic.name=dlq.@ -c share.auto.offset.reset=earliest");
     }
 
     @Test
@@ -108,6 +123,112 @@ class RedriveTest {
 
         assertThat(succeeds("group redrive @ --yes")).contains("Without headers: 3 jobs", "Skipped: 2 letters");
         assertThat(jobsFrom(4)).containsExactly("a", "d", "e");
+    }
+
+    @Test
+    void aWorkerGetsNoMoreRedrivenJobsThanItAsksFor() throws Exception {
+        produce("dlq." + name, IntStream.range(50, 90).mapToObj(offset -> letter(name, offset, "job")));
+        succeeds("group redrive @ --yes");
+
+        assertThat(answer(40, AcknowledgeType.ACCEPT)).allMatch(polled -> polled <= 5);
+    }
+
+    @Test
+    void aTopicWithANewIdSuppliesOnlyTheRecordsThatFailed() throws Exception {
+        long time = System.currentTimeMillis() - 60_000;
+        reject(jobAt(time, "restored"), jobAt(time, "lost"), jobAt(time, "daily"));
+        recreateTopic();
+        produce(name, Stream.of(jobAt(time, "restored"), jobAt(time, "succeeded"), jobAt(time + 1, "daily")));
+
+        assertThat(succeeds("consume dlq.@ --from-beginning -n 1 --json"))
+                .contains(topicId)
+                .doesNotContain("restored");
+        assertThat(succeeds("group redrive @ --yes")).contains("Skipped: 2 letters");
+        assertThat(jobsFrom(3)).containsExactly("restored");
+    }
+
+    @Test
+    void aReusedOffsetOfTheSameTopicIsNotSent() {
+        produce(name, Stream.of(job("written after a forced recovery")));
+        List<RecordHeader> headers = new ArrayList<>(letter(name, 0, null).headers());
+        Record lost = new Record(0, 0, null, Unpooled.EMPTY_BUFFER, List.of());
+        headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, DeadLetterHeaders.checksum(lost)));
+        produce("dlq." + name, Stream.of(new NewRecord(null, null, headers, 0, null)));
+
+        assertThat(succeeds("group redrive @ --yes --unverified send")).contains("Skipped: 1 letter", "Sent 0 jobs");
+    }
+
+    @Test
+    void anOlderLetterWithoutACopyWaitsForADecision() {
+        topicId = "";
+        produce(name, Stream.of(job("a"), job("b"), job("c")));
+        produce("dlq." + name, Stream.of(letter(name, 0, "a"), letter(name, 1, null)));
+
+        assertThat(succeeds("group redrive @")).contains("not sent: 1 letter", "--unverified send");
+        assertThat(run("group redrive @ --yes")).isOne();
+        assertThat(cli.err()).contains("letter at offset 1", "--unverified skip", "Stopped after 1 job");
+        succeeds("group redrive @ --yes --unverified send");
+        produce("dlq." + name, Stream.of(letter(name, 2, null)));
+        succeeds("group redrive @ --yes --unverified skip");
+
+        assertThat(jobsFrom(3)).containsExactly("a", "b");
+        assertThat(succeeds("group redrive @")).contains("no dead letters");
+    }
+
+    @Test
+    void aCopyKeepsItsHeadersEvenIfTheyLookLikeTheBrokers() throws Exception {
+        succeeds("group alter @ -c errors.deadletterqueue.copy.record.enable=true");
+        reject(new NewRecord(null, null, List.of(RecordHeader.of(DeadLetterHeaders.TOPIC, "elsewhere")), 1, null));
+        recreateTopic();
+
+        assertThat(succeeds("group redrive @ --yes")).contains("Sent 1 job").doesNotContain("Without headers");
+        assertThat(succeeds("consume @ --from-beginning -n 1 --json")).contains("\"__dlq.errors.topic\"", "elsewhere");
+    }
+
+    @Test
+    void aDefaultGroupGetsEachJobOnceAfterAnAbort() {
+        abortAndRedrive("read_uncommitted");
+    }
+
+    @Test
+    void aGroupThatSkipsAbortedRecordsGetsEachJobOnceAfterAnAbort() {
+        abortAndRedrive("read_committed");
+    }
+
+    private void abortAndRedrive(String isolation) {
+        String large = "x".repeat(2_000);
+        produce(
+                "dlq." + name,
+                Stream.of(
+                        letter(name, 50, "a"), letter(name, 51, "a"), letter(name, 52, large), letter(name, 53, "a")));
+        Redrive.Options options = new Redrive.Options(name, false, Redrive.Unverified.STOP, false);
+        try (Redrive first = new Redrive(client, DeadLetterQueue.of(client, name), options, warning -> {})) {
+            // The redrive has read the old limit, so it fails in the middle of its transaction.
+            succeeds("topic alter @ -c max.message.bytes=1000");
+            assertThatThrownBy(first::step).hasMessageContaining("MESSAGE_TOO_LARGE");
+        }
+        succeeds("topic alter @ -c max.message.bytes=8000");
+        succeeds("group alter @ -c share.isolation.level=" + isolation);
+        succeeds("group redrive @ --yes");
+
+        assertThat(succeeds("consume @ --from-beginning --until-end --isolation " + isolation)
+                        .lines())
+                .containsExactly("a", "a", large, "a");
+    }
+
+    @Test
+    void theCommandAndTheConsoleSayThatLocksKeepExpiring() throws Exception {
+        succeeds("group alter @ -c share.record.lock.duration.ms=1000");
+        produce(name, Stream.of(job("a"), job("b")));
+        try (KafkaShareConsumer<String, String> worker = worker()) {
+            Await.until("the worker has the jobs", () -> !worker.poll(Duration.ofMillis(100))
+                    .isEmpty());
+            Await.until("the command warns", () -> succeeds("group describe @").contains("Locks keep expiring"));
+        }
+        assertThat(fixture.visitor(fixture.startConsole(Map.of()))
+                        .get("/group?id=" + name)
+                        .body())
+                .contains("Locks keep expiring", "record_limit");
     }
 
     @Test
@@ -248,9 +369,62 @@ class RedriveTest {
         assertThat(visitor.get("/group?id=" + name).body()).contains("<dt>Ready</dt><dd>", "<dt>Dead</dt><dd>0</dd>");
     }
 
+    private KafkaShareConsumer<String, String> worker() {
+        KafkaShareConsumer<String, String> worker = new KafkaShareConsumer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        fixture.bootstrap(),
+                        "group.id",
+                        name,
+                        "share.acknowledgement.mode",
+                        "explicit",
+                        "max.poll.records",
+                        5,
+                        "fetch.max.wait.ms",
+                        50),
+                new StringDeserializer(),
+                new StringDeserializer());
+        worker.subscribe(List.of(name));
+        return worker;
+    }
+
+    /** Returns how many jobs each poll brought. */
+    private List<Integer> answer(int jobs, AcknowledgeType outcome) throws Exception {
+        List<Integer> polls = new ArrayList<>();
+        try (KafkaShareConsumer<String, String> worker = worker()) {
+            Await.until("all jobs are answered", () -> {
+                var polled = worker.poll(Duration.ofMillis(100));
+                polled.forEach(job -> worker.acknowledge(job, outcome));
+                worker.commitSync();
+                polls.add(polled.count());
+                return polls.stream().reduce(0, Integer::sum) == jobs;
+            });
+        }
+        return polls;
+    }
+
+    /** Produces jobs, and waits for the broker's letters about them. */
+    private void reject(NewRecord... jobs) throws Exception {
+        produce(name, Stream.of(jobs));
+        answer(jobs.length, AcknowledgeType.REJECT);
+        succeeds("consume dlq.@ --from-beginning -n " + jobs.length);
+    }
+
+    private void recreateTopic() {
+        succeeds("topic delete @");
+        succeeds("topic create @ -p 2");
+    }
+
+    private static NewRecord jobAt(long timestamp, String value) {
+        return new NewRecord(null, value.getBytes(UTF_8), List.of(), 1, timestamp);
+    }
+
     private Redrive redrive() {
         return new Redrive(
-                client, DeadLetterQueue.of(client, name), new Redrive.Options(null, false, false), warning -> {});
+                client,
+                DeadLetterQueue.of(client, name),
+                new Redrive.Options(null, false, Redrive.Unverified.STOP, false),
+                warning -> {});
     }
 
     /** Produces jobs, and a letter without a copy for each. */
@@ -268,6 +442,7 @@ class RedriveTest {
     private NewRecord letter(String group, long offset, String copy) {
         List<RecordHeader> headers = List.of(
                 RecordHeader.of("__dlq.errors.topic", name),
+                RecordHeader.of("__dlq.errors.topic.id", topicId),
                 RecordHeader.of("__dlq.errors.partition", "1"),
                 RecordHeader.of("__dlq.errors.offset", Long.toString(offset)),
                 RecordHeader.of("__dlq.errors.group", group),

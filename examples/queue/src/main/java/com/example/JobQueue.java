@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -33,7 +35,10 @@ public final class JobQueue {
     private static final String TOPIC = GROUP + "-jobs";
     private static final String DEAD_LETTERS = "dlq." + TOPIC;
 
-    private static final List<String> JOBS = List.of("poison", "flaky", "malformed", "easy");
+    private static final List<String> JOBS = List.of("slow", "poison", "flaky", "malformed", "easy");
+
+    /** Well below the group's share.record.lock.duration.ms, which is 30 seconds by default. */
+    private static final long RENEW_MS = 1_000;
 
     public static void main(String[] args) throws Exception {
         createQueue();
@@ -83,8 +88,13 @@ public final class JobQueue {
 
     /** A real worker loops forever. This one also reads the dead letters, to print them and to know when to stop. */
     private static void runWorker() {
-        Map<String, Object> workerSettings =
-                Map.of("bootstrap.servers", BOOTSTRAP, "group.id", GROUP, "share.acknowledgement.mode", "explicit");
+        Map<String, Object> workerSettings = Map.of(
+                "bootstrap.servers", BOOTSTRAP,
+                "group.id", GROUP,
+                "share.acknowledgement.mode", "explicit",
+                // Otherwise it would lock whole batches, and the locks would expire while jobs wait for their turn.
+                "share.acquire.mode", "record_limit",
+                "max.poll.records", 1);
         Map<String, Object> readerSettings = Map.of("bootstrap.servers", BOOTSTRAP, "auto.offset.reset", "earliest");
         var text = new StringDeserializer();
         try (var worker = new KafkaShareConsumer<>(workerSettings, text, text);
@@ -92,6 +102,7 @@ public final class JobQueue {
             worker.subscribe(List.of(TOPIC));
             reader.assign(List.of(new TopicPartition(DEAD_LETTERS, 0)));
             Set<String> unfinished = new HashSet<>(JOBS);
+            Runner runner = new Runner();
             long start = System.nanoTime();
             while (!unfinished.isEmpty()) {
                 if (millisSince(start) > 120_000) {
@@ -99,14 +110,17 @@ public final class JobQueue {
                 }
                 for (var job : worker.poll(Duration.ofMillis(100))) {
                     int delivery = job.deliveryCount().orElseThrow();
-                    AcknowledgeType outcome = work(job.value(), delivery);
+                    AcknowledgeType outcome = runner.advance(job);
                     print(start, job.value() + ", delivery " + delivery + ": " + outcome);
                     worker.acknowledge(job, outcome);
                     if (outcome == AcknowledgeType.ACCEPT) {
                         unfinished.remove(job.value());
                     }
                 }
-                worker.commitSync();
+                // A lost lock shows only in this result.
+                for (var error : worker.commitSync().values()) {
+                    error.ifPresent(e -> print(start, "a job may run again: " + e));
+                }
 
                 for (var letter : reader.poll(Duration.ofMillis(10))) {
                     print(start, letter.value() + " is a dead letter: " + cause(letter));
@@ -116,14 +130,45 @@ public final class JobQueue {
         }
     }
 
+    /** Runs a job on another thread, so that the worker can renew its lock. */
+    private static final class Runner {
+        private String running;
+        private CompletableFuture<AcknowledgeType> result;
+
+        /** Returns the job's outcome, or RENEW while it runs. The next poll returns a renewed job again. */
+        AcknowledgeType advance(ConsumerRecord<String, String> job) {
+            String id = job.topic() + "-" + job.partition() + "@" + job.offset();
+            if (!id.equals(running)) {
+                int delivery = job.deliveryCount().orElseThrow();
+                result = CompletableFuture.supplyAsync(() -> work(job.value(), delivery));
+            }
+            AcknowledgeType outcome = result.copy()
+                    .completeOnTimeout(AcknowledgeType.RENEW, RENEW_MS, TimeUnit.MILLISECONDS)
+                    .join();
+            running = outcome == AcknowledgeType.RENEW ? id : null;
+            return outcome;
+        }
+    }
+
     /** Stands for your work. Release a job that may succeed later, and reject one that never will. */
     private static AcknowledgeType work(String job, int delivery) {
         return switch (job) {
+            case "slow" -> workSlowly();
             case "easy" -> AcknowledgeType.ACCEPT;
             case "flaky" -> delivery == 1 ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT;
             case "poison" -> AcknowledgeType.RELEASE;
             default -> AcknowledgeType.REJECT;
         };
+    }
+
+    private static AcknowledgeType workSlowly() {
+        try {
+            Thread.sleep(2_500);
+            return AcknowledgeType.ACCEPT;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return AcknowledgeType.RELEASE;
+        }
     }
 
     private static String cause(ConsumerRecord<String, String> letter) {

@@ -81,6 +81,7 @@ public final class DescribeQueueHandler implements Handler<DescribeQueueRequest,
                 .delayed(lag.queue().delayed())
                 .undeliverable(lag.queue().undeliverable())
                 .oldestAgeMs(lag.ageMs())
+                .expiredLocks(lag.queue().expiredLocks())
                 .locksFull(lag.queue().locksFull())
                 .retentionTooShort(lag.queue().retentionTooShort())
                 .build();

@@ -201,7 +201,12 @@ final class Deliveries {
         return startOffset > window.start()
                 ? null
                 : QueueCounts.of(
-                        replica, window, delay, config(), services.clock().millis());
+                        replica,
+                        window,
+                        locks.recentlyExpired(now()),
+                        delay,
+                        config(),
+                        services.clock().millis());
     }
 
     /** Returns why dead letters cannot be written, or null. */

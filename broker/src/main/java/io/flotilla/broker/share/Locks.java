@@ -9,8 +9,16 @@ import java.util.concurrent.TimeUnit;
 
 /** The ways in which a delivery ends: an acknowledgement, the lock's timeout, or the end of the member's session. Not thread-safe. */
 final class Locks {
+    /** A series of expiries ends once no lock has expired for this long, plus a lock's duration. */
+    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private final Window window;
     private final ShareMetrics metrics;
+
+    /** Locks that expired in the series that lasts until {@link #seriesEndNanos}. */
+    private long expiredInSeries;
+
+    private long seriesEndNanos;
 
     Locks(Window window, ShareMetrics metrics) {
         this.window = window;
@@ -71,8 +79,19 @@ final class Locks {
     boolean expire(long nowNanos, Delivery config) {
         return window.updateAll(span -> span.status().state() == State.ACQUIRED
                         && nowNanos - span.status().timeNanos() >= 0
-                ? counted(metrics.expired(), span, retryLater(span, config, nowNanos))
+                ? expired(span, config, nowNanos)
                 : span.status());
+    }
+
+    private Status expired(Span span, Delivery config, long nowNanos) {
+        expiredInSeries = recentlyExpired(nowNanos) + span.size();
+        seriesEndNanos = deadline(nowNanos, config) + QUIET_NANOS;
+        return counted(metrics.expired(), span, retryLater(span, config, nowNanos));
+    }
+
+    /** Returns how many locks have expired since the last quiet period. */
+    long recentlyExpired(long nowNanos) {
+        return nowNanos - seriesEndNanos < 0 ? expiredInSeries : 0;
     }
 
     /** Returns the nanoseconds until the next lock expires, or {@link Long#MAX_VALUE} if no member holds one. */

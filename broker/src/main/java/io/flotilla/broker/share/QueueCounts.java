@@ -11,11 +11,12 @@ final class QueueCounts {
     private QueueCounts() {}
 
     static CompletableFuture<Queue> of(
-            ReplicaView replica, Window window, DeliveryDelay delay, Delivery config, long nowMs) {
+            ReplicaView replica, Window window, long expiredLocks, DeliveryDelay delay, Delivery config, long nowMs) {
         Queue.Builder counts = Queue.builder()
                 .inFlight(window.count(status -> status.state() == State.ACQUIRED))
                 .backingOff(window.count(status -> status.state() == State.WAITING))
                 .undeliverable(window.count(Status::isUndeliverable))
+                .expiredLocks(expiredLocks)
                 .locksFull(window.unfinished() >= config.maxLocks())
                 .retentionTooShort(config.waits().outlasts(replica.config()));
         int delayMs = config.waits().delayMs();

@@ -106,6 +106,7 @@ public final class SharePartitions {
         return QueueCounts.of(
                 replica,
                 empty,
+                /* expiredLocks= */ 0,
                 new DeliveryDelay(services.clock()),
                 config,
                 services.clock().millis());

@@ -51,6 +51,13 @@ final class GroupRedriveCommand implements Runnable {
             description = "Also write to a compacted topic, where a job replaces newer records with its key.")
     private boolean allowCompacted;
 
+    @Option(
+            names = "--unverified",
+            paramLabel = "ACTION",
+            description =
+                    "For a letter without checksum or copy, whose offset may hold another job: stop (default), send or skip.")
+    private Redrive.Unverified unverified = Redrive.Unverified.STOP;
+
     @Option(names = "--yes", description = "Send them; without it they are only counted.")
     private boolean yes;
 
@@ -62,7 +69,7 @@ final class GroupRedriveCommand implements Runnable {
 
     @Override
     public void run() {
-        Redrive.Options options = new Redrive.Options(target, allowCompacted, !yes);
+        Redrive.Options options = new Redrive.Options(target, allowCompacted, unverified, !yes);
         Thread onInterrupt = new Thread(this::finishStep, "interrupted");
         Runtime.getRuntime().addShutdownHook(onInterrupt);
         try (KafkaClient client = cluster.connect();
@@ -122,6 +129,7 @@ final class GroupRedriveCommand implements Runnable {
                     "group", id,
                     "dryRun", !yes,
                     "jobs", redrive.total().sent(),
+                    "unverified", redrive.total().unverified(),
                     "topics", listing.rows(),
                     "cautions", redrive.cautions())));
         } else if (listing.rows().isEmpty() && redrive.isDone()) {

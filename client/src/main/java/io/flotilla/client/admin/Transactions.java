@@ -164,6 +164,19 @@ public final class Transactions {
 
     /** Lists the transactions that are open at a partition's leader, oldest first. */
     public List<Open> open(TopicPartition partition) {
+        return producers(partition).stream()
+                .filter(producer -> producer.currentTxnStartOffset() >= 0)
+                .map(producer -> new Open(
+                        producer.currentTxnStartOffset(),
+                        producer.producerId(),
+                        (short) producer.producerEpoch(),
+                        producer.coordinatorEpoch()))
+                .sorted(Comparator.comparingLong(Open::startOffset))
+                .toList();
+    }
+
+    /** Lists the producers that a partition's leader remembers. */
+    public List<DescribeProducersResponse.Producer> producers(TopicPartition partition) {
         DescribeProducersRequest request = DescribeProducersRequest.builder()
                 .topics(List.of(DescribeProducersRequest.Topic.builder()
                         .name(partition.topic())
@@ -182,15 +195,7 @@ public final class Transactions {
                     "describing the producers of " + partition,
                     found.errorMessage(),
                     Operation.READ.onTopic(partition.topic()));
-            return found.activeProducers().stream()
-                    .filter(producer -> producer.currentTxnStartOffset() >= 0)
-                    .map(producer -> new Open(
-                            producer.currentTxnStartOffset(),
-                            producer.producerId(),
-                            (short) producer.producerEpoch(),
-                            producer.coordinatorEpoch()))
-                    .sorted(Comparator.comparingLong(Open::startOffset))
-                    .toList();
+            return found.activeProducers();
         });
     }
 

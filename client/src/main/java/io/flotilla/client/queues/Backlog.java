@@ -79,6 +79,14 @@ public record Backlog(Map<TopicPartition, Counts> partitions, List<String> notes
                         + " before their delay ends; raise its retention.ms.");
             }
         }
+        long expired = answers.stream()
+                .mapToLong(DescribeQueueResponse.Partition::expiredLocks)
+                .sum();
+        if (expired > 1) {
+            notes.add("Locks keep expiring (" + expired + " recently), so jobs run again. In the workers, set"
+                    + " share.acquire.mode=record_limit and lower max.poll.records. If one job can outlast the group's"
+                    + " share.record.lock.duration.ms, raise that or renew the lock.");
+        }
         return new Backlog(partitions, List.copyOf(notes));
     }
 

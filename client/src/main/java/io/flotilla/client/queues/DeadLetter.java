@@ -1,6 +1,7 @@
 package io.flotilla.client.queues;
 
 import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param partition of the dead-letter topic
  * @param deliveries how often the group got the original; empty if the letter does not say
  * @param cause in the broker's words
- * @param copy the original's key and value, without its headers; null if the letter has neither
+ * @param topicId of the original's topic; empty in letters of Kafka, and of brokers up to 0.4.0
+ * @param checksum of the original; also empty if the broker could not read that
+ * @param copy of the original, or null
+ * @param copiesHeaders whether the copy is whole, and not just the key and value
  */
 public record DeadLetter(
         TopicPartition partition,
@@ -24,15 +28,16 @@ public record DeadLetter(
         Origin origin,
         String deliveries,
         String cause,
-        @Nullable Record copy) {
-    private static final String HEADER_PREFIX = "__dlq.errors.";
-
+        String topicId,
+        String checksum,
+        @Nullable Record copy,
+        boolean copiesHeaders) {
     /** Where the original record is, or was. */
     public record Origin(TopicPartition partition, long offset) {}
 
     /** Returns nothing for a record that is no letter of this group. */
     static Optional<DeadLetter> of(String group, TopicPartition partition, Record record) {
-        if (!header(record, "group").equals(group)) {
+        if (!header(record, DeadLetterHeaders.GROUP).equals(group)) {
             return Optional.empty();
         }
         return origin(record)
@@ -41,16 +46,19 @@ public record DeadLetter(
                         record.offset(),
                         record.timestamp(),
                         origin,
-                        header(record, "delivery.count"),
-                        header(record, "message"),
-                        copy(group, origin, record)));
+                        header(record, DeadLetterHeaders.DELIVERY_COUNT),
+                        header(record, DeadLetterHeaders.MESSAGE),
+                        header(record, DeadLetterHeaders.TOPIC_ID),
+                        header(record, DeadLetterHeaders.CHECKSUM),
+                        copy(group, origin, record),
+                        copiesHeaders(record)));
     }
 
     private static Optional<Origin> origin(Record record) {
         try {
-            String topic = header(record, "topic");
-            int partition = Integer.parseInt(header(record, "partition"));
-            long offset = Long.parseLong(header(record, "offset"));
+            String topic = header(record, DeadLetterHeaders.TOPIC);
+            int partition = Integer.parseInt(header(record, DeadLetterHeaders.PARTITION));
+            long offset = Long.parseLong(header(record, DeadLetterHeaders.OFFSET));
             return topic.isEmpty() || partition < 0 || offset < 0
                     ? Optional.empty()
                     : Optional.of(new Origin(new TopicPartition(topic, partition), offset));
@@ -66,13 +74,21 @@ public record DeadLetter(
                 .equals(letter.keyText());
         ByteBuf key = madeUp ? null : letter.key();
         ByteBuf value = madeUp && letter.value() != null && !letter.value().isReadable() ? null : letter.value();
-        return key == null && value == null
+        List<RecordHeader> headers = letter.headers().stream()
+                .filter(header -> header.key().startsWith(DeadLetterHeaders.COPY_PREFIX))
+                .map(header -> new RecordHeader(
+                        header.key().substring(DeadLetterHeaders.COPY_PREFIX.length()), header.value()))
+                .toList();
+        return key == null && value == null && !copiesHeaders(letter)
                 ? null
-                : new Record(origin.offset(), letter.timestamp(), key, value, List.of()).detached();
+                : new Record(origin.offset(), letter.timestamp(), key, value, headers).detached();
     }
 
-    private static String header(Record record, String name) {
-        String key = HEADER_PREFIX + name;
+    private static boolean copiesHeaders(Record record) {
+        return !header(record, DeadLetterHeaders.HEADER_COUNT).isEmpty();
+    }
+
+    private static String header(Record record, String key) {
         for (RecordHeader header : record.headers()) {
             if (header.key().equals(key) && header.value() != null) {
                 return header.value().toString(StandardCharsets.UTF_8);

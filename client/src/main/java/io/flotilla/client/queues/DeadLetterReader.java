@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * meet a redriven job that fails again. Failures are {@link ClientException}s. For one thread.
  */
 public final class DeadLetterReader {
-    private static final int MAX_BYTES = 4 << 20;
+    private static final int MAX_BYTES = 2 << 20;
     /** A new leader repeats only letters that held a lock, and this is the default limit on locks. */
     private static final int LOOK_BACK_OFFSETS = 2_000;
 

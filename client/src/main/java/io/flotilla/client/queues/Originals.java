@@ -5,14 +5,15 @@ import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
 import io.flotilla.client.Right;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.queues.DeadLetter.Origin;
 import io.flotilla.client.records.Fetcher;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.ByteBuf;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +25,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The records that some dead letters stand for. Only these have the jobs' headers. For one thread. */
+/** The records that some dead letters stand for. For one thread. */
 final class Originals {
-    private static final long MAX_BYTES = 8 << 20;
-    /** By default, brokers refuse a timestamp that is further ahead. */
-    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
+    private static final long MAX_BYTES = 4 << 20;
 
     private final Map<Origin, Record> found = new HashMap<>();
+    private final Map<TopicPartition, String> topicIds = new HashMap<>();
     private long bytes;
 
     private Originals() {}
@@ -77,6 +77,7 @@ final class Originals {
             // The position goes back only if the topic was re-created meanwhile.
             next = position < next ? null : offsets.ceiling(position);
         }
+        topicIds.put(partition, Uuids.text(fetcher.directory().id(partition.topic())));
     }
 
     private static long offsetAt(KafkaClient client, TopicPartition partition, Position position) {
@@ -88,18 +89,32 @@ final class Originals {
         return bytes > MAX_BYTES && found.size() > 1;
     }
 
-    /** Returns null if the original is gone. Letters name no topic id, so this also rules out what a re-created topic has at the offset. */
+    /** Returns the record at the letter's offset, or null if there is none or the letter shows that it is another. */
     @Nullable
     Record of(DeadLetter letter) {
         Record record = found.get(letter.origin());
         if (record == null) {
             return null;
         }
+        if (!letter.checksum().isEmpty()) {
+            return letter.checksum().equals(DeadLetterHeaders.checksum(record)) ? record : null;
+        }
         Record copy = letter.copy();
-        boolean matches = copy == null
-                ? record.timestamp() <= letter.timestamp() + MAX_CLOCK_SKEW.toMillis()
-                : Objects.equals(copy.key(), record.key()) && Objects.equals(copy.value(), record.value());
-        return matches ? record : null;
+        return copy == null
+                        || (Objects.equals(copy.key(), record.key()) && Objects.equals(copy.value(), record.value()))
+                ? record
+                : null;
+    }
+
+    /**
+     * Whether the letter shows that the result of {@link #of} is its job. Producers choose timestamps, so those alone show nothing; within
+     * one topic they reveal an offset that a forced recovery has reused.
+     */
+    boolean isVerified(DeadLetter letter, Record record) {
+        return !letter.checksum().isEmpty()
+                || letter.copy() != null
+                || (letter.topicId().equals(topicIds.get(letter.origin().partition()))
+                        && record.timestamp() <= letter.timestamp());
     }
 
     /** The bytes of its key, value and headers. */

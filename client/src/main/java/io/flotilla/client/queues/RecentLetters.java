@@ -13,10 +13,14 @@ final class RecentLetters {
     /** A later letter means that the job failed again, as after a seek. */
     private static final Duration MAX_GAP = Duration.ofMinutes(10);
 
-    private record Key(DeadLetter.Origin origin, int copyHash) {
+    private record Key(DeadLetter.Origin origin, String topicId, String checksum, int copyHash) {
         static Key of(DeadLetter letter) {
             Record copy = letter.copy();
-            return new Key(letter.origin(), copy == null ? 0 : Objects.hash(copy.key(), copy.value()));
+            return new Key(
+                    letter.origin(),
+                    letter.topicId(),
+                    letter.checksum(),
+                    copy == null ? 0 : Objects.hash(copy.key(), copy.value()));
         }
     }
 
@@ -29,11 +33,11 @@ final class RecentLetters {
         }
     }
 
-    /** An original that is newer than the earlier letter belongs to a re-created topic. */
+    /** Without a checksum, an original that is newer than the earlier letter belongs to a re-created topic. */
     boolean includes(DeadLetter letter, @Nullable Record original) {
         Long earlier = timestamps.get(Key.of(letter));
         return earlier != null
                 && letter.timestamp() - earlier <= MAX_GAP.toMillis()
-                && (original == null || original.timestamp() <= earlier);
+                && (original == null || !letter.checksum().isEmpty() || original.timestamp() <= earlier);
     }
 }

@@ -1,11 +1,11 @@
 package io.flotilla.client.queues;
 
-import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
+import io.flotilla.client.queues.RedriveCounts.Outcome;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.TransactionalProducer;
 import io.flotilla.client.topics.Topics;
@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +29,13 @@ import org.jspecify.annotations.Nullable;
  * ClientException}s; close it after one. For one thread.
  */
 public final class Redrive implements AutoCloseable {
+    /** An estimate of what one redrive holds: a fetch, a step's letters, originals and batches, and the recent letters. */
+    public static final long HEAP_BYTES = 32 << 20;
+
+    private static final String UNVERIFIED_ADVICE =
+            "If the jobs' topic was neither re-created nor cut back by a restore or recovery"
+                    + " since they failed, use `flotilla group redrive --unverified send`; otherwise `--unverified skip`";
+
     /** Also bounds what a group that reads uncommitted records gets twice after an abort. */
     private static final int MAX_LETTERS_PER_TRANSACTION = 500;
 
@@ -38,46 +46,28 @@ public final class Redrive implements AutoCloseable {
     /** Null in a dry run. */
     private final @Nullable TransactionalProducer producer;
 
+    /** Null in a dry run, and if the group skips aborted records. */
+    private final @Nullable AbortedJobs aborted;
+
     private final DeadLetterReader reader;
     private final Map<String, RedriveTarget> targets = new TreeMap<>();
     private final RecentLetters recent = new RecentLetters();
-    private final SortedMap<String, Counts> bySource = new TreeMap<>();
+    private final SortedMap<String, RedriveCounts> bySource = new TreeMap<>();
     /** Whether the reader is past letters that are not committed. */
     private boolean unsent;
 
     /** Without a {@code target}, each job returns to its own topic. */
-    public record Options(@Nullable String target, boolean allowCompacted, boolean dryRun) {
+    public record Options(@Nullable String target, boolean allowCompacted, Unverified unverified, boolean dryRun) {
         public String targetOf(String source) {
             return target == null ? source : target;
         }
     }
 
-    /**
-     * What became of some letters.
-     *
-     * @param originals sent from the original record
-     * @param copies sent from the letter's copy, without headers, because the original is gone
-     * @param gone skipped, because the original is gone and the letter has no copy
-     * @param duplicates skipped, because an earlier letter named the same record
-     */
-    public record Counts(long originals, long copies, long gone, long duplicates) {
-        private static final Counts NONE = new Counts(0, 0, 0, 0);
-        private static final Counts ORIGINAL = new Counts(1, 0, 0, 0);
-        private static final Counts COPY = new Counts(0, 1, 0, 0);
-        private static final Counts GONE = new Counts(0, 0, 1, 0);
-        private static final Counts DUPLICATE = new Counts(0, 0, 0, 1);
-
-        public long sent() {
-            return originals + copies;
-        }
-
-        private Counts plus(Counts other) {
-            return new Counts(
-                    originals + other.originals,
-                    copies + other.copies,
-                    gone + other.gone,
-                    duplicates + other.duplicates);
-        }
+    /** What to do with a letter that cannot show that the record at its offset is its job. */
+    public enum Unverified {
+        STOP,
+        SEND,
+        SKIP
     }
 
     public Redrive(KafkaClient client, DeadLetterQueue queue, Options options, Consumer<String> warnings) {
@@ -90,6 +80,8 @@ public final class Redrive implements AutoCloseable {
         }
         // Fencing comes first: until then, another redrive could still advance the position.
         this.producer = options.dryRun() ? null : new TransactionalProducer(client, queue.redriveId());
+        this.aborted =
+                producer == null || queue.readsCommitted() ? null : new AbortedJobs(client, producer.producerId());
         this.reader = new DeadLetterReader(client, queue, producer != null);
         reader.lookBack(recent::add);
     }
@@ -130,34 +122,65 @@ public final class Redrive implements AutoCloseable {
 
     private void sendWith(List<DeadLetter> letters, Originals originals, Map<TopicPartition, Long> positions) {
         Map<RedriveTarget, List<NewRecord>> jobs = new LinkedHashMap<>();
-        Map<String, Counts> counts = new HashMap<>();
+        Map<String, RedriveCounts> counts = new HashMap<>();
         for (DeadLetter letter : letters) {
-            TopicPartition source = letter.origin().partition();
-            Record original = originals.of(letter);
-            Record job = original == null ? letter.copy() : original;
-            Counts outcome;
-            if (job == null) {
-                outcome = Counts.GONE;
-            } else if (recent.includes(letter, original)) {
-                outcome = Counts.DUPLICATE;
-            } else {
-                RedriveTarget target = targets.computeIfAbsent(options.targetOf(source.topic()), this::checkedTarget);
-                NewRecord placed = target.place(job, source);
-                if (!target.takes(placed)) {
-                    commit(jobs, counts, positionsAfter(letters.subList(0, letters.indexOf(letter))));
-                    throw tooLarge(letter, target);
-                }
-                jobs.computeIfAbsent(target, first -> new ArrayList<>()).add(placed);
-                recent.add(letter);
-                outcome = original == null ? Counts.COPY : Counts.ORIGINAL;
+            Outcome outcome;
+            try {
+                outcome = addJob(letter, originals, jobs);
+            } catch (UnsendableException e) {
+                commit(jobs, counts, positionsAfter(letters.subList(0, letters.indexOf(letter))));
+                throw ClientException.fatal(e.getMessage());
             }
-            counts.merge(source.topic(), outcome, Counts::plus);
+            counts.merge(letter.origin().partition().topic(), RedriveCounts.one(outcome), RedriveCounts::plus);
         }
         commit(jobs, counts, positions);
     }
 
+    /** Adds the letter's job to {@code jobs}, unless the outcome says why not. */
+    private Outcome addJob(DeadLetter letter, Originals originals, Map<RedriveTarget, List<NewRecord>> jobs)
+            throws UnsendableException {
+        Record original = originals.of(letter);
+        Record job = original == null ? letter.copy() : original;
+        if (job == null) {
+            return Outcome.GONE;
+        }
+        if (recent.includes(letter, original)) {
+            return Outcome.REPEATED_LETTER;
+        }
+        if (options.unverified() != Unverified.SEND && !originals.isVerified(letter, job)) {
+            if (options.unverified() == Unverified.STOP && !options.dryRun()) {
+                throw unverified(letter);
+            }
+            return Outcome.UNVERIFIED;
+        }
+        recent.add(letter);
+        TopicPartition source = letter.origin().partition();
+        RedriveTarget target = targets.computeIfAbsent(options.targetOf(source.topic()), this::checkedTarget);
+        // Compaction removes aborted records, and the readers of another topic may skip them.
+        AbortedJobs delivered = target.compacted() || !target.topic().equals(source.topic()) ? null : aborted;
+        NewRecord placed = target.place(AbortedJobs.labeled(job, delivered == null ? null : letter), source);
+        if (delivered != null
+                && delivered.includes(
+                        letter, new TopicPartition(target.topic(), Objects.requireNonNull(placed.partition())))) {
+            return Outcome.SENT_BEFORE_ABORT;
+        }
+        if (!target.takes(placed)) {
+            placed = target.place(AbortedJobs.labeled(job, null), source);
+            if (!target.takes(placed)) {
+                throw tooLarge(letter, target);
+            }
+        }
+        jobs.computeIfAbsent(target, first -> new ArrayList<>()).add(placed);
+        if (original != null) {
+            return Outcome.ORIGINAL;
+        }
+        return letter.copiesHeaders() ? Outcome.COPY : Outcome.COPY_WITHOUT_HEADERS;
+    }
+
     private void commit(
-            Map<RedriveTarget, List<NewRecord>> jobs, Map<String, Counts> counts, Map<TopicPartition, Long> positions) {
+            Map<RedriveTarget, List<NewRecord>> jobs,
+            Map<String, RedriveCounts> counts,
+            Map<TopicPartition, Long> positions) {
         if (producer != null && !positions.isEmpty()) {
             producer.commit(
                     jobs.entrySet().stream()
@@ -166,7 +189,7 @@ public final class Redrive implements AutoCloseable {
                     queue.redriveId(),
                     positions);
         }
-        counts.forEach((source, more) -> bySource.merge(source, more, Counts::plus));
+        counts.forEach((source, more) -> bySource.merge(source, more, RedriveCounts::plus));
     }
 
     private static Map<TopicPartition, Long> positionsAfter(List<DeadLetter> letters) {
@@ -174,7 +197,18 @@ public final class Redrive implements AutoCloseable {
                 .collect(Collectors.toMap(DeadLetter::partition, letter -> letter.offset() + 1, Math::max));
     }
 
-    private ClientException tooLarge(DeadLetter letter, RedriveTarget target) {
+    private static UnsendableException unverified(DeadLetter letter) {
+        return new UnsendableException(
+                "the letter at offset %d of %s has neither a checksum nor a copy, so offset %d of %s may hold another job. %s"
+                        .formatted(
+                                letter.offset(),
+                                letter.partition(),
+                                letter.origin().offset(),
+                                letter.origin().partition(),
+                                UNVERIFIED_ADVICE));
+    }
+
+    private UnsendableException tooLarge(DeadLetter letter, RedriveTarget target) {
         String problem =
                 "the job of the letter at offset %d of %s exceeds max.message.bytes of %s; raise that, or choose another topic"
                         .formatted(letter.offset(), letter.partition(), target.topic());
@@ -186,7 +220,7 @@ public final class Redrive implements AutoCloseable {
                                 queue.topic(),
                                 letter.partition().partition(),
                                 letter.offset() + 1);
-        return ClientException.fatal(options.dryRun() ? problem : problem + skip);
+        return new UnsendableException(options.dryRun() ? problem : problem + skip);
     }
 
     private RedriveTarget checkedTarget(String topic) {
@@ -212,25 +246,24 @@ public final class Redrive implements AutoCloseable {
     }
 
     /** What it has committed so far, or would have, by the jobs' original topic. */
-    public SortedMap<String, Counts> bySource() {
+    public SortedMap<String, RedriveCounts> bySource() {
         return new TreeMap<>(bySource);
     }
 
-    public Counts total() {
-        return bySource.values().stream().reduce(Counts.NONE, Counts::plus);
+    public RedriveCounts total() {
+        return bySource.values().stream().reduce(RedriveCounts.NONE, RedriveCounts::plus);
     }
 
     /** Says in sentences what a user should know about the letters so far. Names only groups that the user may describe. */
     public List<String> cautions() {
-        List<String> cautions = new ArrayList<>();
-        Counts total = total();
-        if (total.copies() > 0) {
-            cautions.add("Without headers: " + Amounts.count(total.copies(), "job")
-                    + " whose original is gone. A letter copies only the key and value.");
+        RedriveCounts total = total();
+        List<String> cautions = new ArrayList<>(total.cautions());
+        if (total.unverified() > 0 && options.unverified() == Unverified.STOP) {
+            cautions.add("The redrive will stop at the first unverified letter. " + UNVERIFIED_ADVICE + ".");
         }
-        if (total.gone() > 0) {
+        if (aborted != null && aborted.gaveUp()) {
             cautions.add(
-                    "Skipped: " + Amounts.count(total.gone(), "letter") + " without a copy, whose original is gone.");
+                    "The search for aborted jobs did not finish. If the last redrive was interrupted, some jobs may run twice.");
         }
         if (!options.dryRun() || total.sent() == 0) {
             return cautions;
@@ -252,17 +285,29 @@ public final class Redrive implements AutoCloseable {
 
     /** What to know before the first step, if the group reads aborted records. */
     public Optional<String> isolationCaution() {
-        return queue.readsCommitted()
-                ? Optional.empty()
-                : Optional.of("If the redrive crashes or fails, group " + queue.group() + " may get up to "
-                        + MAX_LETTERS_PER_TRANSACTION
-                        + " jobs twice. Its setting `share.isolation.level=read_committed` prevents that.");
+        if (queue.readsCommitted()) {
+            return Optional.empty();
+        }
+        String remedy =
+                options.target() == null && !options.allowCompacted() ? ", unless you redrive again within a day" : "";
+        return Optional.of("If the redrive crashes or fails, group " + queue.group() + " may get up to "
+                + MAX_LETTERS_PER_TRANSACTION + " jobs twice" + remedy
+                + ". Its setting `share.isolation.level=read_committed` prevents that.");
     }
 
     @Override
     public void close() {
         if (producer != null) {
             producer.close();
+        }
+    }
+
+    /** The redrive must stop before a letter, until the user has decided about it. */
+    private static final class UnsendableException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        UnsendableException(String message) {
+            super(message);
         }
     }
 }

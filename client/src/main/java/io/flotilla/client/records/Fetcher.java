@@ -39,6 +39,7 @@ public final class Fetcher {
     private Map<TopicPartition, Long> ends = Map.of();
     private TopicDirectory directory;
     private int lastLeader = -1;
+    private boolean abortedOnly;
 
     /** Takes one record at a time; its buffers are good during the call only. Says whether to go on. */
     @FunctionalInterface
@@ -51,6 +52,13 @@ public final class Fetcher {
         this.topics = topics;
         this.isolation = isolation;
         this.directory = TopicDirectory.of(client, topics);
+    }
+
+    /** Returns a fetcher that hands over only the records of aborted transactions. */
+    public static Fetcher ofAborted(KafkaClient client, String topic) {
+        Fetcher fetcher = new Fetcher(client, List.of(topic), Isolation.READ_COMMITTED);
+        fetcher.abortedOnly = true;
+        return fetcher;
     }
 
     /** Reads these partitions from these offsets, and no others. */
@@ -235,7 +243,8 @@ public final class Fetcher {
         // Brokers name aborted transactions only to read_committed readers.
         AbortedBatches aborted = new AbortedBatches(fetched);
         return FetchedBatches.forEach(partition, fetched.records(), batch -> {
-            boolean goOn = aborted.hides(batch)
+            boolean wanted = aborted.hides(batch) == abortedOnly && !batch.isControl();
+            boolean goOn = !wanted
                     || FetchedBatches.forEachRecord(partition, batch, record -> deliver(partition, record, handler));
             if (goOn) {
                 positions.merge(partition, Math.min(batch.nextOffset(), end(partition)), Math::max);

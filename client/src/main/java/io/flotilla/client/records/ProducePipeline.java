@@ -32,8 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class ProducePipeline implements AutoCloseable {
-    /** Brokers recognize a retry of only the last five batches of a producer and partition. */
+    /** Kafka recognizes a retry of only the last five batches of a producer and partition. */
     private static final int MAX_IN_FLIGHT = 5;
+
+    /** Flotilla recognizes every retry. With Kafka, the retry of an older batch fails its transaction, which loses nothing. */
+    private static final int MAX_IN_FLIGHT_IN_TRANSACTION = 100;
 
     private static final int REQUEST_BYTES = 1 << 20;
     private static final long MAX_PENDING_BYTES = 32 << 20;
@@ -43,6 +46,7 @@ final class ProducePipeline implements AutoCloseable {
 
     private final KafkaClient client;
     private final String topicName;
+    private final int maxInFlight;
     private final short acks;
     private final Compression compression;
     private final @Nullable String transactionalId;
@@ -79,6 +83,7 @@ final class ProducePipeline implements AutoCloseable {
             Compression compression,
             @Nullable String transactionalId) {
         this.transactionalId = transactionalId;
+        this.maxInFlight = transactionalId == null ? MAX_IN_FLIGHT : MAX_IN_FLIGHT_IN_TRANSACTION;
         this.client = client;
         this.topicName = topicName;
         this.acks = acks;
@@ -166,7 +171,7 @@ final class ProducePipeline implements AutoCloseable {
         Map<Integer, List<PendingBatch>> next = new TreeMap<>();
         queues.forEach((partition, queue) -> queue.stream()
                 // Without sequence numbers, a second batch could overtake one that is retried.
-                .limit(acks == Producer.ACKS_ALL && started.contains(partition) ? MAX_IN_FLIGHT : 1)
+                .limit(acks == Producer.ACKS_ALL && started.contains(partition) ? maxInFlight : 1)
                 .filter(batch -> batch.state == State.WAITING)
                 .findFirst()
                 .ifPresent(batch -> next.computeIfAbsent(leaders.getOrDefault(partition, -1), id -> new ArrayList<>())
@@ -177,7 +182,7 @@ final class ProducePipeline implements AutoCloseable {
     private boolean trySend(int broker, List<PendingBatch> candidates) {
         List<Request> earlier =
                 inFlight.stream().filter(request -> request.broker() == broker).toList();
-        if (earlier.size() >= MAX_IN_FLIGHT
+        if (earlier.size() >= maxInFlight
                 || (!earlier.isEmpty() && earlier.get(0).connection().isExpiring())) {
             return false;
         }

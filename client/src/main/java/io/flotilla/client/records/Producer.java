@@ -165,6 +165,12 @@ public final class Producer implements AutoCloseable {
         openBytes += bytes + RECORD_OVERHEAD_BYTES;
     }
 
+    /** Adds a record that names its partition, and ends that partition's batch. The caller bounds what it adds before a flush. */
+    void addAndEndBatch(NewRecord record) {
+        add(record);
+        finish(record.partition());
+    }
+
     private int partitionOf(NewRecord record) {
         Integer given = record.partition();
         if (given != null && (given < 0 || given >= open.length)) {

@@ -22,7 +22,7 @@ public final class TransactionalProducer implements AutoCloseable {
     private ProducerIdentity identity = ProducerIdentity.NONE;
     private boolean epochUsed;
 
-    /** The records of a transaction for one topic. Each names its partition. */
+    /** The records of a transaction for one topic. Each names its partition, and gets its own batch: a share consumer locks whole batches. */
     public record Write(String topic, List<NewRecord> records, Compression compression) {
         private List<Integer> partitions() {
             return records.stream()
@@ -56,11 +56,16 @@ public final class TransactionalProducer implements AutoCloseable {
         }
         for (Write write : writes) {
             try (Producer producer = new Producer(client, write.topic(), write.compression(), id, identity)) {
-                write.records().forEach(producer::add);
+                write.records().forEach(producer::addAndEndBatch);
                 producer.flush();
             }
         }
         client.retry(() -> requests.end(client, identity, true));
+    }
+
+    /** Earlier producers with this transactional id had the same, unless the id expired or its epochs ran out. */
+    public long producerId() {
+        return identity.id();
     }
 
     private void nextEpoch() {

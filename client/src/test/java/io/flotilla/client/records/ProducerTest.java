@@ -147,6 +147,19 @@ class ProducerTest {
         assertThat(producer.acknowledged()).isEqualTo(2);
     }
 
+    @Test
+    void aTransactionKeepsAHundredBatchesInFlight() {
+        start(-1, Compression.NONE);
+        try (Producer inTransaction =
+                new Producer(client, "t", Compression.NONE, "id", new ProducerIdentity(42, (short) 0))) {
+            for (int i = 0; i < 150; i++) {
+                inTransaction.addAndEndBatch(new NewRecord(null, new byte[8], List.of(), 0, null));
+            }
+            inTransaction.flushUntil(() -> true);
+            assertThat(inTransaction.acknowledged()).isEqualTo(50);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     @Tag("ci")

@@ -119,7 +119,7 @@ public final class DeadLettersPage {
 
     private Result redrive(Visit visit, boolean dryRun, Duration limit) {
         String to = visit.text("to").strip();
-        Redrive.Options options = new Redrive.Options(to.isEmpty() ? null : to, false, dryRun);
+        Redrive.Options options = new Redrive.Options(to.isEmpty() ? null : to, false, Redrive.Unverified.STOP, dryRun);
         DeadLetterQueue queue = DeadLetterQueue.of(visit.client(), visit.text("id"));
         if (!slot.tryAcquire()) {
             throw Refusal.unavailable("The console is busy with another redrive. Try again in a few seconds.");

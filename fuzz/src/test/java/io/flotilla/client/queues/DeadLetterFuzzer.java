@@ -23,7 +23,7 @@ public final class DeadLetterFuzzer {
     public static List<byte[]> seeds() {
         String headers = "group=workers\ntopic=jobs\npartition=1\noffset=2\ndelivery.count=3\nmessage=rejected\n";
         return List.of(
-                (headers + "key=k\nvalue=v").getBytes(UTF_8),
+                (headers + "key=k\nvalue=v\nheader.count=1\n__dlq.header.h=1").getBytes(UTF_8),
                 (headers + "key=workers:jobs:1:2\nvalue=").getBytes(UTF_8));
     }
 
@@ -34,10 +34,14 @@ public final class DeadLetterFuzzer {
                 .map(line -> line.split("=", 2))
                 .forEach(parts -> fields.put(parts[0], parts.length == 2 ? parts[1] : null));
         List<RecordHeader> headers = fields.entrySet().stream()
-                .map(field -> new RecordHeader("__dlq.errors." + field.getKey(), bytes(field.getValue())))
+                .map(field -> new RecordHeader(headerName(field.getKey()), bytes(field.getValue())))
                 .toList();
         Record record = new Record(0, 0, bytes(fields.get("key")), bytes(fields.get("value")), headers);
         DeadLetter.of(GROUP, new TopicPartition("letters", 0), record).ifPresent(letter -> check(letter, fields));
+    }
+
+    private static String headerName(String field) {
+        return field.startsWith("__dlq.header.") ? field : "__dlq.errors." + field;
     }
 
     private static void check(DeadLetter letter, Map<String, String> fields) {

@@ -57,6 +57,23 @@ final class MonitoringTest {
                 .isEqualTo(alerts);
     }
 
+    @Test
+    void theQueryForScalingWorkersCountsDueJobsOnceWhileTwoCoordinatorsReport(@TempDir Path directory)
+            throws IOException {
+        String query =
+                find("(?<=```promql\n).*", Path.of("../docs/develop/queues.md")).get(0);
+        String scrape = """
+                flotilla_share_group_records{group="workers",topic="a",state="ready"} 1
+                flotilla_share_group_records{group="workers",topic="b",state="ready"} 2
+                flotilla_share_group_records{group="workers",topic="a",state="in_flight"} 4
+                flotilla_share_group_records{group="workers",topic="a",state="waiting"} 8
+                flotilla_share_group_records{group="others",topic="a",state="ready"} 16
+                """;
+        Map<String, Object> expected =
+                Map.of("expr", query, "eval_time", "1m", "exp_samples", List.of(Map.of("labels", "{}", "value", 7)));
+        check(List.of(scrape, scrape), List.of(expected), directory);
+    }
+
     @Tag("full")
     @Test
     void everyQueryFindsSeriesInRealScrapes(ProcessCluster cluster, Clients clients, @TempDir Path directory)
@@ -80,11 +97,15 @@ final class MonitoringTest {
         queries.addAll(find("flotilla_\\w+", RULES));
         // This cluster has no link and no table; MirroringTest and TablesTest look for these series.
         queries.removeIf(query -> query.contains("flotilla_mirror_") || query.contains("flotilla_iceberg_"));
-        Map<String, Object> test = Map.of(
-                "interval", "1m",
-                "input_series", series(scrapes(cluster)),
-                "promql_expr_test",
-                        queries.stream().map(MonitoringTest::returnsSeries).toList());
+        check(
+                scrapes(cluster),
+                queries.stream().map(MonitoringTest::returnsSeries).toList(),
+                directory);
+    }
+
+    private static void check(List<String> scrapes, List<?> expectations, Path directory) throws IOException {
+        Map<String, Object> test =
+                Map.of("interval", "1m", "input_series", series(scrapes), "promql_expr_test", expectations);
         Path file = directory.resolve("test.json");
         JSON.writeValue(file.toFile(), Map.of("tests", List.of(test)));
         Command.of("promtool", "test", "rules", file.toString()).run().orFail();

@@ -28,11 +28,7 @@ final class QueueExampleTest {
 
     @Test
     void jobsThatFailedInAnOutageFinishAfterARedrive(Clients clients) throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "develop", "queues.md"));
-        List<String> blocks = BLOCK.matcher(page.substring(page.indexOf("## Build a queue")))
-                .results()
-                .map(block -> block.group(1))
-                .toList();
+        List<String> blocks = blocks();
         Path directory = TestDirectory.empty("queue-example");
         Path output = directory.resolve("output");
 
@@ -47,6 +43,43 @@ final class QueueExampleTest {
         } finally {
             worker.destroyForcibly().waitFor();
         }
+    }
+
+    @Test
+    void aJobThatOutlastsItsLockRunsOnceAndSoDoesTheRestOfItsBatch(Clients clients) throws Exception {
+        Path directory = TestDirectory.empty("queue-example-slow");
+        Path output = directory.resolve("output");
+        Files.createDirectory(directory.resolve("squares"));
+        new Cli(clients).out("topic create slow-jobs --partitions 1");
+        new Cli(clients)
+                .out(
+                        "group alter slow-workers -c share.auto.offset.reset=earliest -c share.record.lock.duration.ms=15000");
+        new Cli(clients).reading("17\n1\n0\n").out("produce slow-jobs");
+        String source = blocks().get(1)
+                .replace("127.0.0.1:9092", clients.bootstrap())
+                .replaceAll("\"(jobs|workers)\"", "\"slow-$1\"")
+                .replace(
+                        "Files.writeString",
+                        "System.out.println(\"runs \" + job); Thread.sleep(number * 1000); Files.writeString")
+                .replace("IOException e", "IOException | InterruptedException e");
+
+        Process worker = start(source, directory, output);
+        try {
+            Await.untilAsserted(() -> assertThat(output).content().contains("runs 17"));
+            Await.untilAsserted(() ->
+                    assertDeliveries(output, "17, delivery 1: accept\n1, delivery 1: accept\n0, delivery 1: accept"));
+            assertThat(output).content().containsOnlyOnce("runs 17").doesNotContain("may run again");
+        } finally {
+            worker.destroyForcibly().waitFor();
+        }
+    }
+
+    private static List<String> blocks() throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "develop", "queues.md"));
+        return BLOCK.matcher(page.substring(page.indexOf("## Build a queue")))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
     }
 
     /** Ignores the client's log, and the order, which a share group does not keep. */

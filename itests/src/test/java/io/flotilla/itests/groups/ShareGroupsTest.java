@@ -50,7 +50,7 @@ final class ShareGroupsTest {
         assertThat(Clients.values(letters)).containsExactly("REJECT", "RELEASE");
         assertThat(Arrays.stream(letters.get(1).headers().toArray())
                         .map(header -> header.key() + "=" + new String(header.value(), UTF_8)))
-                .containsExactly(
+                .startsWith(
                         "__dlq.errors.topic=retried",
                         "__dlq.errors.partition=0",
                         "__dlq.errors.offset=2",

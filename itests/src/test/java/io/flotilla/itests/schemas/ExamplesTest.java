@@ -86,7 +86,7 @@ final class ExamplesTest {
 
             assertThat(poisonMillis(output, 2) - poisonMillis(output, 1)).isGreaterThanOrEqualTo(1_000);
             assertThat(poisonMillis(output, 3) - poisonMillis(output, 2)).isGreaterThanOrEqualTo(2_000);
-            assertThat(output).doesNotContain("delivery 4");
+            assertThat(output).doesNotContain("delivery 4", "slow, delivery 2", "may run again");
             assertThat(Clients.values(clients.consumeAll(last("(dlq\\.\\S+)", output))))
                     .containsExactlyInAnyOrder("malformed", "poison");
         }

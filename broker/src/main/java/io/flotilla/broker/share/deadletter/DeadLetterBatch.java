@@ -1,7 +1,9 @@
 package io.flotilla.broker.share.deadletter;
 
+import io.flotilla.broker.model.Identifiers;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.BatchFault;
+import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
@@ -13,13 +15,18 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Builds one batch from the first of a list of dead letters, as many as fit. Used once; not thread-safe. */
 final class DeadLetterBatch implements AutoCloseable {
-    /** Bounds the lengths, deltas and header names of one record. */
-    private static final int RECORD_OVERHEAD_BYTES = 256;
+    /** Bounds the lengths and deltas of one record. */
+    private static final int RECORD_OVERHEAD_BYTES = 32;
+
+    /** Bounds the two lengths of one header. */
+    private static final int HEADER_OVERHEAD_BYTES = 10;
 
     private final RecordBatchBuilder builder = new RecordBatchBuilder(new UnpooledByteBufAllocator(false));
     private final Origin origin;
@@ -30,7 +37,27 @@ final class DeadLetterBatch implements AutoCloseable {
     private boolean full;
 
     /** The share partition that gave up on the records. */
-    record Origin(String groupId, String topic, int partition) {}
+    record Origin(String groupId, String topic, UUID topicId, int partition) {}
+
+    /** How much a letter says about its record. Each includes those before it. */
+    private enum Detail {
+        PLACE,
+        IDENTITY,
+        KEY_AND_VALUE,
+        HEADERS;
+
+        boolean includes(Detail other) {
+            return compareTo(other) >= 0;
+        }
+
+        Detail less() {
+            return switch (this) {
+                case HEADERS -> KEY_AND_VALUE;
+                case KEY_AND_VALUE -> IDENTITY;
+                case IDENTITY, PLACE -> PLACE;
+            };
+        }
+    }
 
     /** The letters are in the order of their offsets. {@code maxBytes} and {@code compacted} describe the dead-letter topic. */
     DeadLetterBatch(Origin origin, List<DeadLetter> letters, int maxBytes, boolean compacted, long nowMs) {
@@ -41,24 +68,24 @@ final class DeadLetterBatch implements AutoCloseable {
         this.nowMs = nowMs;
     }
 
-    /** Adds the letters below an offset, without keys and values. */
+    /** Adds the letters below an offset, whose records are gone or unreadable. */
     void addBelow(long offset) {
         while (isNextBelow(offset)) {
-            add(null, null);
+            add(null, Detail.IDENTITY);
         }
     }
 
-    /** Adds the letters up to the end of the source's batches, with the keys and values of the records that are in them. */
-    void addCopies(ByteBuf source, int maxDecompressedBytes) {
+    /** Adds the letters up to the end of the source's batches, with the checksums of their records, and copies if asked. */
+    void addFrom(ByteBuf source, boolean copy, int maxDecompressedBytes) {
         BatchCursor cursor = new BatchCursor().wrap(source);
         while (cursor.next() == BatchCursor.Step.BATCH) {
             RecordBatch batch = cursor.batch();
             if (batch.recordCount() > 0 && isNextBelow(batch.nextOffset())) {
                 try {
-                    Records.forEach(batch, maxDecompressedBytes, this::addCopy);
+                    Records.forEach(batch, maxDecompressedBytes, record -> addThrough(record, copy));
                 } catch (InvalidBatchException e) {
                     // The letters of a batch that is too large to buffer only say where their records are.
-                    if (e.fault() != BatchFault.DECOMPRESSED_TOO_LARGE) {
+                    if (copy && e.fault() != BatchFault.DECOMPRESSED_TOO_LARGE) {
                         throw e;
                     }
                 }
@@ -67,10 +94,10 @@ final class DeadLetterBatch implements AutoCloseable {
         }
     }
 
-    private void addCopy(Record record) {
+    private void addThrough(Record record, boolean copy) {
         addBelow(record.offset());
         if (isNextBelow(record.offset() + 1)) {
-            add(record.key(), record.value());
+            add(record, copy ? Detail.HEADERS : Detail.IDENTITY);
         }
     }
 
@@ -78,17 +105,20 @@ final class DeadLetterBatch implements AutoCloseable {
         return !full && count() < letters.size() && letters.get(count()).offset() < offset;
     }
 
-    private void add(@Nullable ByteBuf key, @Nullable ByteBuf value) {
-        List<RecordHeader> headers = headers(letters.get(count()));
+    private void add(@Nullable Record original, Detail detail) {
+        Record copy = detail.includes(Detail.KEY_AND_VALUE) ? original : null;
+        ByteBuf key = copy == null ? null : copy.key();
+        ByteBuf value = copy == null ? null : copy.value();
+        List<RecordHeader> headers = headers(original, detail);
         long size = RECORD_OVERHEAD_BYTES + size(key == null ? standInKey() : key) + size(value);
         for (RecordHeader header : headers) {
-            size += size(header.value());
+            size += HEADER_OVERHEAD_BYTES + ByteBufUtil.utf8Bytes(header.key()) + size(header.value());
         }
-        if (builder.sizeInBytes() + size <= maxBytes) {
+        if (builder.sizeInBytes() + size <= maxBytes || detail == Detail.PLACE) {
             append(key, value, headers);
         } else if (count() == 0) {
-            // Too large for the topic. The headers still say where the record is.
-            append(null, null, headers);
+            // Too large for the topic, even alone.
+            add(original, detail.less());
         } else {
             full = true;
         }
@@ -117,16 +147,35 @@ final class DeadLetterBatch implements AutoCloseable {
         return bytes == null ? 0 : bytes.readableBytes();
     }
 
-    private List<RecordHeader> headers(DeadLetter letter) {
+    private List<RecordHeader> headers(@Nullable Record original, Detail detail) {
+        List<RecordHeader> headers = new ArrayList<>(kafkaHeaders(letters.get(count())));
+        if (detail.includes(Detail.IDENTITY)) {
+            headers.add(RecordHeader.of(DeadLetterHeaders.TOPIC_ID, Identifiers.text(origin.topicId())));
+        }
+        if (original != null && detail.includes(Detail.IDENTITY)) {
+            headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, DeadLetterHeaders.checksum(original)));
+        }
+        if (original != null && detail.includes(Detail.HEADERS)) {
+            headers.add(RecordHeader.of(
+                    DeadLetterHeaders.HEADER_COUNT,
+                    Integer.toString(original.headers().size())));
+            for (RecordHeader header : original.headers()) {
+                headers.add(new RecordHeader(DeadLetterHeaders.COPY_PREFIX + header.key(), header.value()));
+            }
+        }
+        return headers;
+    }
+
+    private List<RecordHeader> kafkaHeaders(DeadLetter letter) {
         return List.of(
-                RecordHeader.of("__dlq.errors.topic", origin.topic()),
-                RecordHeader.of("__dlq.errors.partition", Integer.toString(origin.partition())),
-                RecordHeader.of("__dlq.errors.offset", Long.toString(letter.offset())),
-                RecordHeader.of("__dlq.errors.group", origin.groupId()),
-                RecordHeader.of("__dlq.errors.delivery.count", Integer.toString(letter.deliveries())),
+                RecordHeader.of(DeadLetterHeaders.TOPIC, origin.topic()),
+                RecordHeader.of(DeadLetterHeaders.PARTITION, Integer.toString(origin.partition())),
+                RecordHeader.of(DeadLetterHeaders.OFFSET, Long.toString(letter.offset())),
+                RecordHeader.of(DeadLetterHeaders.GROUP, origin.groupId()),
+                RecordHeader.of(DeadLetterHeaders.DELIVERY_COUNT, Integer.toString(letter.deliveries())),
                 // Kafka's words, for tools that tell the two causes apart by them.
                 RecordHeader.of(
-                        "__dlq.errors.message",
+                        DeadLetterHeaders.MESSAGE,
                         letter.rejected()
                                 ? "Offset rejected by client."
                                 : "Offset delivery count exceeded the threshold."));

@@ -82,19 +82,16 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         boolean compacted =
                 TopicProperties.CLEANUP_POLICY.value(target.configs(), layers).contains("compact");
         DeadLetterBatch.Origin origin = new DeadLetterBatch.Origin(
-                groupId, sourceTopic.name(), source.id().partition());
+                groupId, sourceTopic.name(), sourceTopic.id(), source.id().partition());
         PartitionId partition = new PartitionId(target.id(), origin.partition() % target.partitions());
         long first = letters.get(0).offset();
-        long copyFrom = copy ? source.logStartOffset() : Long.MAX_VALUE;
-        CompletableFuture<ByteBuf> originals = first < copyFrom
-                ? CompletableFuture.completedFuture(Unpooled.EMPTY_BUFFER)
-                : source.readCommitted(first, READ_BYTES).exceptionally(failure -> {
-                    throw new LetterRefusedException("its record cannot be read: " + rootMessage(failure));
-                });
+        long start = source.logStartOffset();
+        CompletableFuture<ByteBuf> originals =
+                first < start ? CompletableFuture.completedFuture(Unpooled.EMPTY_BUFFER) : read(source, first, copy);
         return originals.thenCompose(records -> {
             try (DeadLetterBatch batch = new DeadLetterBatch(origin, letters, maxBytes, compacted, clock.millis())) {
-                batch.addBelow(copyFrom);
-                batch.addCopies(records, source.config().decompression().bufferBytes());
+                batch.addBelow(start);
+                batch.addFrom(records, copy, source.config().decompression().bufferBytes());
                 // The read is empty if compaction has removed the record and all after it.
                 batch.addBelow(first + 1);
                 return produce(partition, batch.build(), batch.count());
@@ -103,6 +100,16 @@ public final class DeadLetterProducer implements DeadLetterWriter {
             } finally {
                 records.release();
             }
+        });
+    }
+
+    /** A letter waits for its copy, but goes without its checksum. */
+    private static CompletableFuture<ByteBuf> read(ReplicaView source, long offset, boolean copy) {
+        return source.readCommitted(offset, READ_BYTES).exceptionally(failure -> {
+            if (copy) {
+                throw new LetterRefusedException("its record cannot be read: " + rootMessage(failure));
+            }
+            return Unpooled.EMPTY_BUFFER;
         });
     }
 

@@ -41,6 +41,23 @@ final class BackoffTest extends ShareFixture {
     }
 
     @Test
+    void expiredLocksAreCountedUntilNoneHasExpiredForMinutes() {
+        Member member = holding(3, 0);
+        cluster.loop.advance(31_000);
+        assertThat(member.fetch()).containsExactly("0-2#2");
+        member.acknowledge(0, 0, RELEASE);
+        cluster.loop.advance(31_000);
+        assertThat(counts().expiredLocks()).isEqualTo(5);
+
+        // A backoff keeps the unused share partition loaded.
+        config.put(BACKOFF, "1");
+        cluster.loop.advance(300_000);
+        assertThat(counts().expiredLocks()).isEqualTo(5);
+        cluster.loop.advance(31_000);
+        assertThat(counts().expiredLocks()).isZero();
+    }
+
+    @Test
     void aShortWaitOvertakesALongOneThatSetTheTimer() {
         Member member = holding(2, 200);
         member.acknowledge(0, 0, RELEASE);

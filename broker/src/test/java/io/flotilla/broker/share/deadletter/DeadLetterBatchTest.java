@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.wire.record.Compression;
+import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import io.flotilla.wire.record.RecordHeader;
 import io.flotilla.wire.record.Records;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,14 +27,30 @@ final class DeadLetterBatchTest {
         List<DeadLetter> letters = LongStream.of(offsets)
                 .mapToObj(offset -> new DeadLetter(offset, 1, true))
                 .toList();
-        try (DeadLetterBatch batch =
-                new DeadLetterBatch(new DeadLetterBatch.Origin("g", "t", 0), letters, MAX_BYTES, false, 1)) {
-            batch.addCopies(source, 1 << 20);
+        try (DeadLetterBatch batch = new DeadLetterBatch(
+                new DeadLetterBatch.Origin("g", "t", new UUID(1, 2), 0), letters, MAX_BYTES, false, 1)) {
+            batch.addFrom(source, true, 1 << 20);
             ByteBuf built = batch.build();
             assertThat(built.readableBytes()).isLessThanOrEqualTo(MAX_BYTES);
             return Records.list(new RecordBatch().wrap(built, 0), 1 << 20);
         } finally {
             source.release();
+        }
+    }
+
+    @Test
+    void aCopyThatFitsOnlyWithoutItsHeadersKeepsItsValue() {
+        try (RecordBatchBuilder source = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
+            source.append(
+                    7,
+                    null,
+                    Unpooled.wrappedBuffer(new byte[] {'a'}),
+                    List.of(RecordHeader.of("h", "x".repeat(MAX_BYTES))));
+            Record letter = build(source.build(), 10).get(0);
+
+            assertThat(letter.valueText()).isEqualTo("a");
+            // Stored letters depend on this checksum.
+            assertThat(letter.headers()).endsWith(RecordHeader.of(DeadLetterHeaders.CHECKSUM, "98f05a2b"));
         }
     }
 

@@ -1,0 +1,58 @@
+package io.flotilla.wire.record;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The headers of a dead letter. Stored letters depend on these names and on the checksum, so neither may change. */
+@NullMarked
+public final class DeadLetterHeaders {
+    // Kafka's (KIP-1191).
+    public static final String TOPIC = "__dlq.errors.topic";
+    public static final String PARTITION = "__dlq.errors.partition";
+    public static final String OFFSET = "__dlq.errors.offset";
+    public static final String GROUP = "__dlq.errors.group";
+    public static final String DELIVERY_COUNT = "__dlq.errors.delivery.count";
+    public static final String MESSAGE = "__dlq.errors.message";
+
+    public static final String TOPIC_ID = "__dlq.errors.topic.id";
+
+    /** The original's {@link #checksum}; absent if the broker could not read it. */
+    public static final String CHECKSUM = "__dlq.errors.checksum";
+
+    /** How many headers the original has; present only if the letter copies the whole record. */
+    public static final String HEADER_COUNT = "__dlq.errors.header.count";
+
+    /** Precedes the name of each copied header, so that a job's header cannot pass for the broker's. */
+    public static final String COPY_PREFIX = "__dlq.header.";
+
+    private DeadLetterHeaders() {}
+
+    /**
+     * Tells a record from another at the same offset. A topic id cannot: a restore or a mirror changes it and keeps the records, and a
+     * forced recovery keeps it and reuses offsets.
+     */
+    public static String checksum(Record record) {
+        CRC32C crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, record.timestamp()));
+        update(crc, record.key());
+        update(crc, record.value());
+        for (RecordHeader header : record.headers()) {
+            update(crc, Unpooled.wrappedBuffer(header.key().getBytes(StandardCharsets.UTF_8)));
+            update(crc, header.value());
+        }
+        return HexFormat.of().toHexDigits((int) crc.getValue());
+    }
+
+    private static void update(CRC32C crc, @Nullable ByteBuf bytes) {
+        crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes == null ? -1 : bytes.readableBytes()));
+        if (bytes != null) {
+            crc.update(bytes.nioBuffer());
+        }
+    }
+}
