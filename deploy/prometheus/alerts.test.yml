@@ -20,6 +20,7 @@ tests:
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
       - {series: 'flotilla_broker_unfit{job="flotilla",instance="b1",reason="clock_skew"}', values: 1+0x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
+      - {series: 'flotilla_group_expired_age_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
       - {series: 'flotilla_coordinator_takeover_shortfall_bytes{job="flotilla",instance="b1"}', values: 1+0x40}
       - {series: 'flotilla_memory_pool_refusals_total{job="flotilla",instance="b1",pool="groups"}', values: 0+1x40}
@@ -56,6 +57,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSlowDisk",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b1",reason="clock_skew"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaConsumerLag",severity="warning",job="flotilla",group="billing",topic="orders"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaRecordsExpiredUnread",severity="warning",job="flotilla",group="billing",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTransactionStuck",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCoordinatorHeapFull",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCoordinatorCannotTakeOver",severity="warning",job="flotilla",instance="b1"}'}
@@ -91,6 +93,7 @@ tests:
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="1.0"}', values: 0+100x40}
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 30+0x40}
+      - {series: 'flotilla_group_expired_age_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 4000+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 10+0x40}
       - {series: 'flotilla_remote_store_reachable{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_remote_write_errors_total{job="flotilla",instance="b1"}', values: 0+0x40}

@@ -128,6 +128,13 @@ groups:
           summary: A group is more than 10 minutes behind
           description: "Start or add consumers, or delete the group if it is abandoned."
 
+      - alert: FlotillaRecordsExpiredUnread
+        expr: min by (job, group, topic) (flotilla_group_expired_age_seconds) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: Retention deleted records that a group had not finished
+          description: "Raise the topic's retention or set retention.hold.groups. Delete the group if it is abandoned."
+
       - alert: FlotillaTransactionStuck
         expr: flotilla_transaction_oldest_age_seconds > 1200
         for: 5m

@@ -29,7 +29,7 @@
         <section class="card">
           <header><h2>Trim</h2></header>
           @template.ui.form(visit = visit, action = path + "/trim", submit = "Delete records", danger = true, content = @`
-            <p class="muted">Deletes the oldest records for good. The topic and its offsets stay.</p>
+            <p class="muted">Deletes the oldest records for good, even those that a group holds. The topic and its offsets stay.</p>
             <div class="fields">
               <label>Records
                 <select name="records">

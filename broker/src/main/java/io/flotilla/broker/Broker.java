@@ -46,6 +46,7 @@ import io.flotilla.broker.features.partitions.MaintenanceComponent;
 import io.flotilla.broker.features.partitions.RecordsComponent;
 import io.flotilla.broker.features.partitions.ReplicaComponent;
 import io.flotilla.broker.fitness.Fitness;
+import io.flotilla.broker.lag.ExpiredRecords;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.BalanceState;
@@ -149,7 +150,8 @@ public final class Broker {
         all.add(fitness);
         all.add(new BalanceComponent(parts, controller.leader(), fitness.candidates(), stopBegun::get));
         all.add(new QuotaComponent(parts));
-        all.add(new MaintenanceComponent(parts));
+        ExpiredRecords expired = new ExpiredRecords(parts.metadata(), environment.clock());
+        all.add(new MaintenanceComponent(parts, expired));
         TierComponent tier = new TierComponent(parts, controller.leader());
         all.add(tier);
         RestoreComponent restore = new RestoreComponent(
@@ -170,7 +172,7 @@ public final class Broker {
                 parts.metadata()::image,
                 parts.replicas());
         all.add(new MetricsComponent(
-                parts, groups, shareState.offsets(), share.partitions(), mirrors.series(), tables));
+                parts, groups, shareState.offsets(), share.partitions(), mirrors.series(), tables, expired));
         all.addAll(optional.create(parts, authentication.authenticators(), tables));
         all.add(listener);
         return all;

@@ -22,6 +22,7 @@ import io.flotilla.sim.workloads.DirectoryMoves;
 import io.flotilla.sim.workloads.FeatureWorkload;
 import io.flotilla.sim.workloads.FinalLogs;
 import io.flotilla.sim.workloads.FloodWorkload;
+import io.flotilla.sim.workloads.HoldWorkload;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.LeaderRackWorkload;
 import io.flotilla.sim.workloads.PartitionReader.Reads;
@@ -284,6 +285,9 @@ final class Simulation {
         if (mix.deadLetters()) {
             createTopic(DeadLetterWorkload.TOPIC, REPLICAS, DeadLetterWorkload.configs(taste));
         }
+        if (mix.holds()) {
+            createTopic(HoldWorkload.TOPIC, REPLICAS, List.of());
+        }
         if (mix.flood()) {
             createTopic(FloodWorkload.TOPIC, FloodWorkload.REPLICAS, FloodWorkload.CONFIGS);
         }
@@ -365,6 +369,9 @@ final class Simulation {
                 workloads.add(new BulkWorkload(newClient("bulk" + i), health, i));
             }
             cluster.all().forEach(broker -> new QueueOracle(world, broker, SlowHardware.FOLLOWER_BYTES).check());
+        }
+        if (mix.holds()) {
+            workloads.add(new HoldWorkload(newClient("holders"), options.brokers(), health, oracle));
         }
         if (mix.racks()) {
             placements.add(new LeaderRackWorkload(newClient("racks"), cluster, ALL_TOPICS));

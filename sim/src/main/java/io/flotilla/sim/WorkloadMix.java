@@ -19,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * @param flood whether brokers have a small request budget, and a {@link FloodWorkload} tries to use it up
  * @param racks whether brokers have racks, among which a {@link LeaderRackWorkload} chooses
  * @param slow whether brokers have {@link SlowHardware}, which a {@link BulkWorkload} saturates
+ * @param holds whether groups hold the retention of a topic
  */
 @NullMarked
 record WorkloadMix(
@@ -28,17 +29,19 @@ record WorkloadMix(
         boolean streams,
         boolean flood,
         boolean racks,
-        boolean slow) {
+        boolean slow,
+        boolean holds) {
     static WorkloadMix draw(long seed, boolean cachesWrites, RandomGenerator random) {
         boolean slow = isSlow(seed);
         boolean flood = random.nextInt(6) == 0 && !cachesWrites && !slow;
         boolean racks = seed % 3 == 0;
+        boolean holds = seed % 5 == 1;
         if (random.nextInt(4) == 0) {
-            return new WorkloadMix(true, true, true, true, flood, racks, slow);
+            return new WorkloadMix(true, true, true, true, flood, racks, slow, holds);
         }
         boolean share = random.nextInt(4) == 0;
         return new WorkloadMix(
-                seed % 5 == 0, share, share && random.nextBoolean(), random.nextInt(4) == 0, flood, racks, slow);
+                seed % 5 == 0, share, share && random.nextBoolean(), random.nextInt(4) == 0, flood, racks, slow, holds);
     }
 
     static boolean isSlow(long seed) {

@@ -10,6 +10,7 @@ import static io.flotilla.sim.RequiredRights.topic;
 import io.flotilla.sim.RequiredRights.Row;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeExpiredRequest;
 import io.flotilla.wire.message.DescribeQueueRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
@@ -42,6 +43,7 @@ final class ShareGroupRights {
                         group(DESCRIBE),
                         topic(DESCRIBE)),
                 row("DescribeQueue", (topic, version) -> new DescribeQueueRequest("idle-queue"), group(DESCRIBE)),
+                row("DescribeExpired", (topic, version) -> new DescribeExpiredRequest("idle-queue"), group(DESCRIBE)),
                 // This row creates the group that the next one needs.
                 row(
                         "AlterShareGroupOffsets",

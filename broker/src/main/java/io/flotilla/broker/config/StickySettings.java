@@ -2,6 +2,7 @@ package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.properties.UploadProperties;
@@ -22,6 +23,9 @@ public final class StickySettings {
                     Stream.of(
                             TopicProperties.BACKUP.property(),
                             TopicProperties.DELETION_PROTECTION.property(),
+                            RetentionHold.GROUPS,
+                            RetentionHold.MS,
+                            RetentionHold.BYTES,
                             TopicProperties.REMOTE_STORAGE.property()),
                     SchemaValidation.PROPERTIES.stream().map(TopicProperty::property),
                     IcebergTopic.NAMES.stream()

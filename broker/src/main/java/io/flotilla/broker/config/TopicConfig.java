@@ -2,6 +2,7 @@ package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -28,6 +29,7 @@ public record TopicConfig(
         boolean compact,
         long retentionMs,
         long retentionBytes,
+        RetentionHold hold,
         int segmentBytes,
         long segmentMs,
         long segmentJitterMs,
@@ -65,6 +67,7 @@ public record TopicConfig(
                 TopicProperties.CLEANUP_POLICY.value(topic, layers).contains("compact"),
                 TopicProperties.RETENTION_MS.value(topic, layers),
                 TopicProperties.RETENTION_BYTES.value(topic, layers),
+                RetentionHold.of(topic),
                 TopicProperties.SEGMENT_BYTES.value(topic, layers),
                 TopicProperties.SEGMENT_MS.value(topic, layers),
                 TopicProperties.SEGMENT_JITTER_MS.value(topic, layers),

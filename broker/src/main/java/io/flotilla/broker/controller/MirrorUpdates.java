@@ -3,6 +3,7 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.controller.rules.Refusal;
@@ -165,6 +166,8 @@ public final class MirrorUpdates {
             implicit.addAll(source.defaults());
             wanted.remove(ImplicitSettings.NAME);
             ImplicitSettings.add(wanted, implicit);
+        } else {
+            RetentionHold.NAMES.forEach(wanted::remove);
         }
         return wanted;
     }

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the progress of the groups that this broker coordinates. Thread-safe. */
@@ -61,6 +63,18 @@ public final class CommitReader {
                         .toList()));
     }
 
+    /** Like {@link #read}, for the groups and partitions that pass a test. */
+    CompletableFuture<List<Commit>> readMatching(Predicate<GroupActivity> wanted, Predicate<PartitionId> partitions) {
+        return groups.readAll(GroupMachine::activity)
+                .thenCompose(all -> readGroups(
+                        all.stream()
+                                .flatMap(List::stream)
+                                .filter(wanted)
+                                .map(GroupActivity::groupId)
+                                .collect(Collectors.toSet()),
+                        partitions));
+    }
+
     private CompletableFuture<Reading> readRecent(List<GroupActivity> recentFirst) {
         Map<String, Integer> ranks = new HashMap<>();
         Set<String> inUse = new HashSet<>();
@@ -80,23 +94,29 @@ public final class CommitReader {
                 .mapToInt(GroupActivity::offsets)
                 .sum();
         Comparator<Commit> byRank = Comparator.comparingInt(commit -> ranks.getOrDefault(commit.group(), 0));
-        return readGroups(ranks.keySet())
+        return readGroups(ranks.keySet(), partition -> true)
                 .thenApply(
                         commits -> new Reading(commits.stream().sorted(byRank).toList(), inUse, omitted));
     }
 
-    private CompletableFuture<List<Commit>> readGroups(Set<String> chosen) {
-        return groups.readAll(machine -> readMachine(machine, chosen)).thenCompose(all -> {
-            List<String> shareGroups =
-                    all.stream().flatMap(one -> one.shareGroups().stream()).toList();
-            return Futures.gather(shareGroups, group -> readShareGroup(group).exceptionally(failure -> List.of()))
-                    .thenApply(shared -> Stream.concat(all.stream().map(Coordinated::commits), shared.stream())
-                            .flatMap(List::stream)
-                            .toList());
-        });
+    private CompletableFuture<List<Commit>> readGroups(Set<String> chosen, Predicate<PartitionId> partitions) {
+        return groups.readAll(machine -> readMachine(machine, chosen, partitions))
+                .thenCompose(all -> {
+                    List<String> shareGroups = all.stream()
+                            .flatMap(one -> one.shareGroups().stream())
+                            .toList();
+                    return Futures.gather(
+                                    shareGroups, group -> readShareGroup(group).exceptionally(failure -> List.of()))
+                            .thenApply(shared -> Stream.concat(all.stream().map(Coordinated::commits), shared.stream())
+                                    .flatMap(List::stream)
+                                    .filter(commit ->
+                                            partitions.test(commit.position().partition()))
+                                    .toList());
+                });
     }
 
-    private Outcome<Coordinated> readMachine(GroupMachine machine, Set<String> chosen) {
+    private Outcome<Coordinated> readMachine(
+            GroupMachine machine, Set<String> chosen, Predicate<PartitionId> partitions) {
         List<Commit> commits = new ArrayList<>();
         List<String> shareGroups = new ArrayList<>();
         for (ListedGroup group : machine.list().response()) {
@@ -108,20 +128,29 @@ public final class CommitReader {
             } else {
                 machine.fetchAll(group.groupId(), false)
                         .response()
-                        .forEach((topic, offsets) -> add(group.groupId(), topic, offsets, commits));
+                        .forEach((topic, offsets) -> add(group.groupId(), topic, offsets, partitions, commits));
             }
         }
         return Outcome.read(new Coordinated(commits, shareGroups));
     }
 
-    private void add(String group, String topicName, Map<Integer, CommittedOffset> offsets, List<Commit> commits) {
+    private void add(
+            String group,
+            String topicName,
+            Map<Integer, CommittedOffset> offsets,
+            Predicate<PartitionId> partitions,
+            List<Commit> commits) {
         TopicInfo topic = metadata.image().topic(topicName);
         if (topic == null) {
             return;
         }
         offsets.forEach((partition, committed) -> {
-            if (committed.offset() >= 0 && committed.isFor(topic.id()) && topic.hasPartition(partition)) {
-                Position position = new Position(new PartitionId(topic.id(), partition), committed.offset());
+            PartitionId id = new PartitionId(topic.id(), partition);
+            if (partitions.test(id)
+                    && committed.offset() >= 0
+                    && committed.isFor(topic.id())
+                    && topic.hasPartition(partition)) {
+                Position position = new Position(id, committed.offset());
                 commits.add(new Commit(group, topicName, position, 0));
             }
         });

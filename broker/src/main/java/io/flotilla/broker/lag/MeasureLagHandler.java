@@ -16,19 +16,11 @@ import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import io.flotilla.wire.message.MeasureLagResponse.Queue;
-import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
-import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 
 /** MeasureLag, between brokers: how far offsets are behind the ends of partitions that this broker leads. */
 public final class MeasureLagHandler implements Handler<MeasureLagRequest, MeasureLagResponse> {
-    /** Covers the markers of dozens of transactions. */
-    private static final int READ_BYTES = 4 << 10;
-
-    /** A read ends at a segment's end and before a large batch, so markers may be all that it returns. */
-    private static final int MAX_READS = 4;
-
     private static final Lag UNKNOWN = Lag.builder().build();
 
     private final Replicas replicas;
@@ -58,7 +50,7 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
         long records = Math.max(0, replica.highWatermark() - position.offset());
         CompletableFuture<Long> timestamp = records == 0 || !position.wantsTimestamp()
                 ? CompletableFuture.completedFuture(RecordBatch.NO_TIMESTAMP)
-                : replica.ask(() -> firstTimestamp(replica, position.offset(), MAX_READS));
+                : replica.ask(() -> firstTimestamp(replica, position.offset()));
         CompletableFuture<Queue> queue = position.shareGroup().isEmpty()
                 ? CompletableFuture.completedFuture(UNKNOWN.queue())
                 : replica.ask(() -> shares.count(replica, position.shareGroup(), position.offset()));
@@ -67,12 +59,8 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
                 .exceptionally(failure -> UNKNOWN);
     }
 
-    /** Skips markers and empty batches: a consumer that has read every record still stands before the last transaction's marker. */
-    private static CompletableFuture<Long> firstTimestamp(ReplicaView replica, long offset, int readsLeft) {
+    private static CompletableFuture<Long> firstTimestamp(ReplicaView replica, long offset) {
         long start = Math.max(offset, replica.logStartOffset());
-        if (readsLeft == 0 || start >= replica.highWatermark()) {
-            return CompletableFuture.completedFuture(RecordBatch.NO_TIMESTAMP);
-        }
         if (start < replica.offsets().localStartOffset()) {
             // Too recent by at most one object's time span, but a scrape neither pays nor waits for the store.
             return CompletableFuture.completedFuture(replica.stored()
@@ -81,27 +69,7 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
                     .map(RemoteObject::maxTimestamp)
                     .orElse(RecordBatch.NO_TIMESTAMP));
         }
-        return replica.readCommitted(start, READ_BYTES).thenCompose(batches -> {
-            try {
-                return firstTimestampIn(batches, replica, start, readsLeft);
-            } finally {
-                batches.release();
-            }
-        });
-    }
-
-    private static CompletableFuture<Long> firstTimestampIn(
-            ByteBuf batches, ReplicaView replica, long start, int readsLeft) {
-        long next = start;
-        BatchCursor cursor = new BatchCursor().wrap(batches);
-        while (cursor.next() == BatchCursor.Step.BATCH) {
-            RecordBatch batch = cursor.batch();
-            if (!batch.isControl() && batch.recordCount() > 0) {
-                return CompletableFuture.completedFuture(batch.maxTimestamp());
-            }
-            next = batch.nextOffset();
-        }
-        return firstTimestamp(replica, next, readsLeft - 1);
+        return FirstRecord.from(replica, start).thenApply(FirstRecord::timestamp);
     }
 
     @Override

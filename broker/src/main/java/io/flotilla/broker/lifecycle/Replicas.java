@@ -10,6 +10,7 @@ import io.flotilla.broker.membership.Goal;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionReaders;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.replica.upkeep.Duty;
@@ -124,8 +125,8 @@ public final class Replicas {
     }
 
     /** Has every partition led here let go of what its retention no longer asks for. Any thread. */
-    public void enforceRetention() {
-        opener.shards().enforceRetention();
+    public void enforceRetention(PartitionReaders readers) {
+        opener.shards().enforceRetention(readers);
     }
 
     /** The open replicas that have a duty now. Any thread. */

@@ -1,9 +1,12 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.config.TopicConfig;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.produce.ProduceResult;
+import io.flotilla.broker.replica.upkeep.BoundedHold;
 import io.flotilla.broker.replica.upkeep.TableHold;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.compact.Retention;
@@ -11,6 +14,7 @@ import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.wire.frame.ErrorCode;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,13 +31,20 @@ public final class RecordDeletion {
     private final PartitionLog log;
     private final Appender appender;
     private final Clock clock;
+    private final ServingRules rules;
+    private final BoundedHold groupHold;
+
+    /** Retention waits for the positions of groups. */
+    private boolean asking;
     /** A start that retention asked for is not committed yet. */
     private boolean retaining;
 
     private int keepLocalTerm = -1;
     private long keepLocalOffset;
 
-    RecordDeletion(Replica replica, PartitionLog log, Appender appender, Clock clock) {
+    RecordDeletion(Replica replica, PartitionLog log, Appender appender, Clock clock, ServingRules rules) {
+        this.rules = rules;
+        this.groupHold = new BoundedHold(replica.name(), "retention", "retention.hold", log, clock);
         this.replica = replica;
         this.log = log;
         this.appender = appender;
@@ -88,15 +99,30 @@ public final class RecordDeletion {
         }
     }
 
+    /** Every replica measures how long expired records have waited for their holders, so that a new leader does not restart the wait. */
+    void measureHolds() {
+        long dueOffset = isHeld() ? expiredBelow() : 0;
+        RetentionHold hold = replica.config().hold();
+        replica.tableHold.limitRetention(dueOffset);
+        if (hold.isOn()) {
+            groupHold.measure(dueOffset, hold.maxMs());
+        } else {
+            groupHold.reset();
+        }
+    }
+
+    private boolean isHeld() {
+        return replica.config().iceberg().isOn() || replica.config().hold().isOn();
+    }
+
     /** When {@link #rollExpired} or {@link #enforceRetention} has something to do next, local retention aside. */
     long nextDueMs(long nowMs) {
         TopicConfig config = replica.config();
-        if (config.iceberg().isOn() && expiredBelow() > replica.logStartOffset()) {
-            // Followers measure the wait for the table too, so that a new leader does not restart it.
-            replica.tableHold.limitRetention(expiredBelow());
+        boolean held = isHeld();
+        if (held && expiredBelow() > replica.logStartOffset()) {
             return nowMs;
         }
-        if (replica.isLeading() && retainedStart() > replica.logStartOffset()) {
+        if (replica.isLeading() && dueStart() > replica.logStartOffset()) {
             return nowMs;
         }
         if (!config.delete()) {
@@ -105,7 +131,7 @@ public final class RecordDeletion {
         long ageMs = maxAgeMs(config.retentionMs(), config.retentionBytes());
         long rollMs =
                 ageMs == Retention.UNLIMITED ? Deadlines.NEVER : log.retention().nextRollMs(ageMs);
-        return replica.isLeading()
+        return replica.isLeading() || held
                 ? Math.min(rollMs, Retention.nextExpiryMs(log.tiering().pieces(), config.retentionMs(), nowMs))
                 : rollMs;
     }
@@ -114,37 +140,71 @@ public final class RecordDeletion {
         return retentionBytes == 0 ? 0 : retentionMs;
     }
 
-    /** Moves the log start and the local start as far as the topic's retention allows, if this replica leads. */
-    public void enforceRetention() {
-        if (!replica.isLeading() || retaining) {
+    /** Moves the log start and the local start as far as the topic's retention and its holds allow, if this replica leads. */
+    void enforceRetention(PartitionReaders readers) {
+        if (!replica.isLeading() || retaining || asking) {
             return;
         }
-        long start = retainedStart();
-        if (start > replica.logStartOffset()) {
+        long dueOffset = dueStart();
+        if (dueOffset <= replica.logStartOffset()) {
+            enforceLocalRetention();
+            return;
+        }
+        // A group may seek back, so each answer serves only one deletion.
+        asking = true;
+        int term = replica.term();
+        Futures.then(readers.positions(replica, dueOffset), replica.loop(), positions -> {
+            asking = false;
+            if (replica.isLeading() && replica.term() == term) {
+                // The settings may have changed meanwhile.
+                long allowed = Math.max(discardedBelow(), limitByGroups(positions));
+                moveStart(Math.min(Math.min(dueOffset, dueStart()), allowed), positions, readers);
+            }
+        });
+    }
+
+    private long limitByGroups(Map<String, Long> positions) {
+        RetentionHold hold = replica.config().hold();
+        long slowest = hold.groups().stream()
+                .mapToLong(group -> positions.getOrDefault(group, rules.unknownHolderPosition()))
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return groupHold.limit(expiredBelow(), slowest, hold.maxMs(), hold.maxBytes());
+    }
+
+    private void moveStart(long start, Map<String, Long> positions, PartitionReaders readers) {
+        long before = replica.logStartOffset();
+        if (start > before) {
             retaining = true;
             appender.startLogAt(start, Replica.NO_DEADLINE, result -> {
                 retaining = false;
-                if (result.error() == ErrorCode.NONE) {
-                    LOG.info("{}: retention moved the log start offset to {}", replica.name(), start);
-                } else {
+                if (result.error() != ErrorCode.NONE) {
                     LOG.info("{}: retention failed with {}, and will retry", replica.name(), result.error());
+                    return;
                 }
+                LOG.info("{}: retention moved the log start offset to {}", replica.name(), start);
+                positions.forEach((group, position) -> {
+                    if (position < start) {
+                        readers.expiredUnread(replica, group, Math.max(position, before), start);
+                    }
+                });
             });
         }
-        if (replica.config().tiering().uploads()) {
-            enforceLocalRetention(start);
-        }
+        moveLocalStart(start);
     }
 
-    private long retainedStart() {
-        if (replica.isCleanupPaused()) {
-            return 0;
-        }
-        // Without its objects, the log starts where every replica still has it.
-        long start = replica.config().tiering().discards()
+    /** Where the log should start unless a group holds it. */
+    private long dueStart() {
+        return replica.isCleanupPaused()
+                ? 0
+                : Math.max(discardedBelow(), replica.tableHold.limitRetention(expiredBelow()));
+    }
+
+    /** Without its objects, the log starts where every replica still has it. */
+    private long discardedBelow() {
+        return replica.config().tiering().discards()
                 ? Math.max(log.manifest().localStartOffset(), log.localStartOffset())
                 : 0;
-        return Math.max(start, replica.tableHold.limitRetention(expiredBelow()));
     }
 
     private long expiredBelow() {
@@ -159,9 +219,19 @@ public final class RecordDeletion {
                 : 0;
     }
 
+    /** Moves the local start as far as local retention allows, if this replica leads. Holders can read tiered records, so it need not wait. */
+    public void enforceLocalRetention() {
+        if (replica.isLeading() && !retaining) {
+            moveLocalStart(replica.logStartOffset());
+        }
+    }
+
     /** Releases only segments whose upload is committed, however long the object store is away. */
-    private void enforceLocalRetention(long logStart) {
+    private void moveLocalStart(long logStart) {
         Tiering tiering = replica.config().tiering();
+        if (!tiering.uploads()) {
+            return;
+        }
         Manifest manifest = log.manifest();
         long start = Retention.logStart(
                 log.segments(),

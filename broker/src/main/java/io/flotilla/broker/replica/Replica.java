@@ -95,7 +95,7 @@ public final class Replica extends ReplicaView {
         this.transactions = new TransactionChecks(this, log, backlog, rules);
         this.appender = new Appender(this, shard, log, backlog, transactions, rules);
         this.mirror = new ReplicaMirror(this, shard, log, backlog, appender.commits());
-        this.deletion = new RecordDeletion(this, log, appender, shard.clock());
+        this.deletion = new RecordDeletion(this, log, appender, shard.clock(), rules);
         this.rules = rules;
         this.reads = new ReplicaReads(this, log, shard, rules);
         this.minInSync = new MinInSync(this, shard);
@@ -283,6 +283,7 @@ public final class Replica extends ReplicaView {
         group.core().retainConfigurations(index -> index > log.committedIndex() || log.hasConfiguration(index));
         sizeBytes = log.sizeInBytes();
         deletion.rollExpired(nowMs);
+        deletion.measureHolds();
         updateDuties();
         // Uploads and local retention have no deadlines.
         long dueMs = config.tiering().uploads() ? nowMs : log.nextTickMs(nowMs);

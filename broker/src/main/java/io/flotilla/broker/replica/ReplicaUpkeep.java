@@ -130,8 +130,8 @@ final class ReplicaUpkeep {
     }
 
     /** A leader with something to delete does not rest, so this misses none. */
-    void enforceRetention() {
-        visitDue(replica -> replica.retention().enforceRetention(), () -> {});
+    void enforceRetention(PartitionReaders readers) {
+        visitDue(replica -> replica.retention().enforceRetention(readers), () -> {});
     }
 
     private void visitDue(Consumer<Replica> visit, Runnable then) {

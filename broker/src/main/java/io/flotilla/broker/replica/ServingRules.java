@@ -47,6 +47,11 @@ public class ServingRules {
         return stable;
     }
 
+    /** A holder without a known position holds every record. */
+    long unknownHolderPosition() {
+        return 0;
+    }
+
     /** A promotion forgets the source's producers: a local one with the same id would have its batches taken for duplicates. */
     public boolean clearsProducersAtPromotion() {
         return true;

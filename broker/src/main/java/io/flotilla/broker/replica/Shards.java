@@ -217,8 +217,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     }
 
     /** Has every partition led here delete what its retention no longer keeps. */
-    public void enforceRetention() {
-        shards.forEach(shard -> shard.loop().execute(shard.upkeep()::enforceRetention));
+    public void enforceRetention(PartitionReaders readers) {
+        shards.forEach(shard -> shard.loop().execute(() -> shard.upkeep().enforceRetention(readers)));
     }
 
     /** Grows whenever a replica opens, or gets another role, leader, term or members. */

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Uploads the records that follow the manifest, one object at a time: first the object, then the entry that names it. */
 final class Uploads implements Job {
@@ -24,7 +25,7 @@ final class Uploads implements Job {
     private final RandomGenerator nonces;
 
     /** The log without the records that wait for the topic's copy lag, as of the last {@link #refresh}. */
-    private LogTiering log;
+    private @Nullable LogTiering log;
 
     /** When this leader first saw the oldest record that it has not uploaded. */
     private long waitingSinceMs = NOT_WAITING;
@@ -37,9 +38,13 @@ final class Uploads implements Job {
     Uploads(Leadership leader, TierServices services) {
         this.leader = leader;
         this.replica = leader.replica();
-        this.log = replica.stored().tiering();
         this.services = services;
         this.nonces = services.environment().random().newGenerator();
+    }
+
+    /** The constructor runs on another loop, and so must not touch the log. */
+    private LogTiering log() {
+        return log == null ? replica.stored().tiering() : log;
     }
 
     @Override
@@ -61,12 +66,12 @@ final class Uploads implements Job {
     }
 
     private boolean hasWork() {
-        return replica.config().tiering().uploads() && log.canUpload();
+        return replica.config().tiering().uploads() && log().canUpload();
     }
 
     /** About how many bytes wait for their upload. */
     long lagBytes() {
-        return hasWork() ? log.uploadableBytes() : 0;
+        return hasWork() ? log().uploadableBytes() : 0;
     }
 
     /** For how many milliseconds records have waited. The first call that finds any starts the count. */
@@ -82,36 +87,36 @@ final class Uploads implements Job {
         return hasWork()
                 && !yieldsToProducers()
                 && (lagMs() >= settings.uploadIntervalMs()
-                        || log.completesSegment()
-                        || log.uploadableBytes() >= settings.objectBytes());
+                        || log().completesSegment()
+                        || log().uploadableBytes() >= settings.objectBytes());
     }
 
     /** A busy disk slows down only the reduction of a backlog. If uploads fell behind the producers, the disk would fill. */
     private boolean yieldsToProducers() {
-        return services.elapsedMs() < pausedUntilMs && log.uploadableBytes() < lastBacklog;
+        return services.elapsedMs() < pausedUntilMs && log().uploadableBytes() < lastBacklog;
     }
 
     @Override
     public CompletableFuture<?> run() {
         long plannedMs = services.elapsedMs();
-        long backlog = log.uploadableBytes();
+        long backlog = log().uploadableBytes();
         pausedUntilMs = plannedMs + replica.directory().background().record(Math.max(0, lastBacklog - backlog));
         lastBacklog = backlog;
-        long stableOffset = Math.min(replica.lastStableOffset(), log.ceiling());
-        PlannedUpload upload = log.nextUpload(
-                leader.origin(),
-                leader.term(),
-                nonces.nextLong(),
-                services.settings().objectBytes(),
-                services.environment().clock().millis());
+        long stableOffset = Math.min(replica.lastStableOffset(), log().ceiling());
+        PlannedUpload upload = log().nextUpload(
+                        leader.origin(),
+                        leader.term(),
+                        nonces.nextLong(),
+                        services.settings().objectBytes(),
+                        services.environment().clock().millis());
         return services.store()
                 .run(replica.loop(), store -> put(store, upload, object -> true))
                 .thenCompose(this::commit)
                 .thenRun(() -> {
-                    if (log.uploadOffset() >= stableOffset) {
+                    if (log().uploadOffset() >= stableOffset) {
                         waitingSinceMs = plannedMs;
                     }
-                    replica.retention().enforceRetention();
+                    replica.retention().enforceLocalRetention();
                 });
     }
 

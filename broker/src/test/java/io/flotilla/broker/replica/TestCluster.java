@@ -27,6 +27,8 @@ public final class TestCluster extends TestBrokers implements BeforeEachCallback
     private static final PartitionId PARTITION = new PartitionId(topicId(TOPIC), 0);
     private static final long PRODUCE_TIMEOUT_NANOS = 5_000_000_000L;
 
+    final ScriptedReaders readers = new ScriptedReaders();
+
     /** @param configs of {@link #TOPIC} */
     public TestCluster(long seed, Map<String, String> configs) {
         this(seed, configs, BROKERS);
@@ -99,7 +101,7 @@ public final class TestCluster extends TestBrokers implements BeforeEachCallback
 
     /** Does what brokers do now and then. */
     public void enforceRetention() {
-        runningBrokers().forEach(broker -> broker.replicas().enforceRetention());
+        runningBrokers().forEach(broker -> broker.replicas().enforceRetention(readers));
         loop.run();
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.cli.apply;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.StickySettings;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.cli.apply.Change.Detail;
 import io.flotilla.client.SettingUnits;
 import io.flotilla.client.admin.Configs;
@@ -22,7 +23,12 @@ import org.jspecify.annotations.Nullable;
 /** Compares, judges and formats the values of settings and quotas. */
 final class SettingValues {
     private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]{1,30}(\\.[0-9]{1,30})?([eE][+-]?[0-9]{1,3})?");
-    private static final List<String> RETENTION = List.of("retention.ms", "retention.bytes", "delete.retention.ms");
+    private static final List<String> RETENTION = List.of(
+            "retention.ms",
+            "retention.bytes",
+            "delete.retention.ms",
+            RetentionHold.MS.name(),
+            RetentionHold.BYTES.name());
     private static final String CLEANUP_POLICY = "cleanup.policy";
     private static final Map<String, String> SWITCHED_OFF = Map.ofEntries(
             Map.entry(
@@ -125,6 +131,10 @@ final class SettingValues {
             boolean ends =
                     StickySettings.sticks(name, before) && (after == null || !StickySettings.sticks(name, after));
             danger = ends ? SWITCHED_OFF.get(name) : null;
+        } else if (name.equals(RetentionHold.GROUPS.name())) {
+            danger = items(after == null ? "" : after).containsAll(items(before))
+                    ? null
+                    : "retention stops waiting for a group";
         } else if (after == null) {
             danger = RETENTION.contains(name) || name.equals(CLEANUP_POLICY)
                     ? "the default of " + name + " may delete records"

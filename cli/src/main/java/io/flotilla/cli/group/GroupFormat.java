@@ -5,6 +5,7 @@ import io.flotilla.cli.output.Listing;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.BlockedQueue;
+import io.flotilla.client.groups.ExpiredUnread;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.queues.Backlog;
@@ -18,16 +19,19 @@ import org.jspecify.annotations.NullMarked;
 
 /** Prints a group for people or for programs. */
 @NullMarked
-record GroupFormat(Group group, List<BlockedQueue> blocked, Backlog backlog, DeadLetterCount dead) {
+record GroupFormat(
+        Group group, List<BlockedQueue> blocked, Backlog backlog, DeadLetterCount dead, List<ExpiredUnread> expired) {
     static GroupFormat of(KafkaClient client, Group group) {
         String id = group.id();
+        List<ExpiredUnread> expired = ExpiredUnread.of(client, id);
         return group.type() == GroupType.SHARE
                 ? new GroupFormat(
                         group,
                         BlockedQueue.of(client, id),
                         Backlog.of(client, id),
-                        DeadLetterCount.of(client, id, topic -> true))
-                : new GroupFormat(group, List.of(), Backlog.UNKNOWN, DeadLetterCount.UNKNOWN);
+                        DeadLetterCount.of(client, id, topic -> true),
+                        expired)
+                : new GroupFormat(group, List.of(), Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, expired);
     }
 
     void print(PrintWriter out, boolean members) {
@@ -48,6 +52,7 @@ record GroupFormat(Group group, List<BlockedQueue> blocked, Backlog backlog, Dea
         }
         blocked.forEach(queue -> out.printf("%s is blocked: %s%n", queue.partition(), queue.cause()));
         notes().forEach(out::println);
+        expired.forEach(loss -> out.println(loss.note()));
     }
 
     private List<String> notes() {
@@ -88,6 +93,12 @@ record GroupFormat(Group group, List<BlockedQueue> blocked, Backlog backlog, Dea
                 "partitions", partitions.rows(),
                 "blocked", causes.rows(),
                 "warmups", warmups().rows()));
+        json.put(
+                "expired",
+                expired.stream()
+                        .map(loss ->
+                                Json.object("topic", loss.topic(), "records", loss.records(), "ageMs", loss.ageMs()))
+                        .toList());
         if (group.type() == GroupType.SHARE) {
             json.put("queue", Json.object("partitions", countsForJson().rows(), "notes", notes()));
         }

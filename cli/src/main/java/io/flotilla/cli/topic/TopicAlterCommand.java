@@ -14,6 +14,7 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.RetentionHolder;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -88,6 +89,8 @@ final class TopicAlterCommand implements Runnable {
                 change.retentionLoss().ifPresent(this::confirm);
                 change.apply();
                 print(topic, change);
+                new HoldWarnings(client, topic, spec)
+                        .ofUnknownGroups(settings.change().set().get(RetentionHolder.SETTING));
                 moving.addAll(change.moves().keySet());
             });
             if (wait) {

@@ -13,6 +13,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.groups.RetentionHolder;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.topics.TopicDetails;
@@ -92,6 +93,7 @@ public final class TopicCommand implements Runnable {
                                 "Created topic %s: %s, replication factor %d%n",
                                 name, Amounts.count(created.numPartitions(), "partition"), created.replicationFactor());
                 warnOfTwoReplicas(created.replicationFactor(), spec);
+                new HoldWarnings(client, name, spec).ofUnknownGroups(settings.get(RetentionHolder.SETTING));
             });
         }
     }
@@ -184,6 +186,11 @@ public final class TopicCommand implements Runnable {
                 topic, settings, new Mirrors(client).origin(name).orElse(null), table);
         if (!json) {
             format.print(out());
+        }
+        if (settings != null) {
+            settings.stream()
+                    .filter(setting -> setting.name().equals(RetentionHolder.SETTING))
+                    .forEach(setting -> new HoldWarnings(client, name, spec).ofUnknownGroups(setting.value()));
         }
         return format.fields();
     }

@@ -66,6 +66,7 @@ final class TopicTrimCommand implements Runnable {
         usage.require(offset == null || offset >= 0, "--before-offset must be 0 or more");
         try (KafkaClient client = cluster.connect()) {
             Trim trim = Trim.plan(client, new Topics(client).partitions(topic, partitions), position());
+            new HoldWarnings(client, topic, spec).ofTrim(trim.steps());
             if (!dryRun) {
                 trim.apply();
             }

@@ -4,8 +4,10 @@ import io.flotilla.check.Partition;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import java.util.List;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Requests for one partition, of clients without producer id and fetch session. */
 @NullMarked
 public final class PlainRequests {
+    /** A version of OffsetCommit that names topics. */
+    public static final int COMMIT_VERSION = 8;
+
     private static final int FETCH_BYTES = 1 << 20;
 
     private PlainRequests() {}
@@ -34,6 +39,28 @@ public final class PlainRequests {
                             .build()))
                     .build();
         }
+    }
+
+    /** Returns a commit for a group without members, in {@link #COMMIT_VERSION}. */
+    public static OffsetCommitRequest commit(String group, Partition partition, long offset) {
+        var position = OffsetCommitRequest.Partition.builder()
+                .partitionIndex(partition.number())
+                .committedOffset(offset)
+                .build();
+        return OffsetCommitRequest.builder()
+                .groupId(group)
+                .topics(List.of(OffsetCommitRequest.Topic.builder()
+                        .name(partition.topic())
+                        .partitions(List.of(position))
+                        .build()))
+                .build();
+    }
+
+    /** Returns a request that sets the start offset of a share group without members. */
+    public static AlterShareGroupOffsetsRequest seekQueue(String group, Partition partition, long offset) {
+        var position = new AlterShareGroupOffsetsRequest.Partition(partition.number(), offset);
+        return new AlterShareGroupOffsetsRequest(
+                group, List.of(new AlterShareGroupOffsetsRequest.Topic(partition.topic(), List.of(position))));
     }
 
     /** Returns a request that does not wait for records. */

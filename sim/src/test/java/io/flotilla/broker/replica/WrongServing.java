@@ -30,6 +30,13 @@ public final class WrongServing {
                         .toList());
     }
 
+    public static final ServingRules SILENT_HOLDER_IGNORED = new ServingRules() {
+        @Override
+        long unknownHolderPosition() {
+            return Long.MAX_VALUE;
+        }
+    };
+
     public static final ServingRules UNBOUNDED_FOLLOWER = new ServingRules() {
         @Override
         public long followerBytes(long plannedBytes) {

@@ -60,6 +60,8 @@ public enum FormatGate {
     REQUIRED_REDO_JOURNAL(6),
     SETTINGS_OF_FORMAT_6(6),
     RESTORE_CHECKS(6),
+    /** Retention asks every broker for the positions of groups. */
+    READER_SURVEYS(6),
     /** Every leader spares the objects that undo lists and loans name, and every replica can download a rescued history. */
     UNDO_LISTS(6),
     /** Every leader keeps the objects of a superseded backup generation. */

@@ -38,6 +38,7 @@ import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
+import io.flotilla.wire.message.DescribeExpiredRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeMemoryRequest;
@@ -76,6 +77,7 @@ import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListIdleGroupsRequest;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
+import io.flotilla.wire.message.ListReadersRequest;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -257,7 +259,9 @@ public enum ApiKey {
     RESCUE_TOPIC(RescueTopicRequest.API),
     DESCRIBE_SAVED_TOPIC(DescribeSavedTopicRequest.API),
     CHECK_RESTORE(CheckRestoreRequest.API),
-    FINISH_RESTORE(FinishRestoreRequest.API);
+    FINISH_RESTORE(FinishRestoreRequest.API),
+    LIST_READERS(ListReadersRequest.API),
+    DESCRIBE_EXPIRED(DescribeExpiredRequest.API);
 
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;

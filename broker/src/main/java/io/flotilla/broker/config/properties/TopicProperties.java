@@ -62,6 +62,9 @@ public final class TopicProperties {
                             + " -1: no limit."),
             as(LogProperties.LOG_RETENTION_BYTES));
 
+    public static final TopicProperty<List<String>> HOLD_GROUPS = effective(RetentionHold.GROUPS);
+    public static final TopicProperty<Long> HOLD_MS = effective(RetentionHold.MS);
+    public static final TopicProperty<Long> HOLD_BYTES = effective(RetentionHold.BYTES);
     public static final TopicProperty<Boolean> DELETION_PROTECTION = effective(
             bool("deletion.protection")
                     .byDefault("false")
@@ -386,6 +389,9 @@ public final class TopicProperties {
             CLEANUP_POLICY,
             RETENTION_MS,
             RETENTION_BYTES,
+            HOLD_GROUPS,
+            HOLD_MS,
+            HOLD_BYTES,
             DELETION_PROTECTION,
             DELETE_RETENTION_MS,
             MIN_CLEANABLE_DIRTY_RATIO,

@@ -3,6 +3,7 @@ package io.flotilla.broker.controller.rules;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.properties.GroupKey;
 import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -11,6 +12,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ErrorCode;
+import java.util.List;
 import java.util.SortedMap;
 
 /** Which dynamic configuration is accepted. Checked before it is stored, so that whoever reads it need not. Made for one request. */
@@ -24,6 +26,13 @@ public final class ConfigRules {
      */
     public void checkTopic(SortedMap<String, String> configs, ConfigLayers layers) {
         configs.forEach((name, value) -> parse(topicProperty(name).property(), value, ErrorCode.INVALID_CONFIG));
+        if (RetentionHold.of(configs).isOn()
+                && TopicProperties.CLEANUP_POLICY.value(configs, layers).equals(List.of("compact"))) {
+            throw new Refusal(
+                    ErrorCode.INVALID_CONFIG,
+                    "retention.hold.groups has no effect with cleanup.policy=compact, because compaction does not wait for groups."
+                            + " Use min.compaction.lag.ms and delete.retention.ms instead");
+        }
         long least = TopicProperties.MIN_COMPACTION_LAG_MS.value(configs, layers);
         long most = TopicProperties.MAX_COMPACTION_LAG_MS.value(configs, layers);
         if (least > most) {

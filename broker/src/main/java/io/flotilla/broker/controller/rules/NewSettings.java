@@ -8,6 +8,7 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
@@ -67,6 +68,7 @@ public final class NewSettings {
 
     private static final Set<String> SINCE_FORMAT_6 = Stream.of(
                     IcebergTopic.SINCE_FORMAT_6.stream().map(Property::name),
+                    RetentionHold.NAMES.stream(),
                     Stream.of(ImplicitSettings.NAME, LogProperties.TOPIC_RULES.name()),
                     UnlistedTopicProperties.OF_KAFKA_3.stream().map(TopicProperty::name))
             .flatMap(names -> names)

@@ -6,10 +6,13 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.features.coordinators.GroupComponent;
 import io.flotilla.broker.lag.CommitReader;
+import io.flotilla.broker.lag.DescribeExpiredHandler;
 import io.flotilla.broker.lag.DescribeQueueHandler;
+import io.flotilla.broker.lag.ExpiredRecords;
 import io.flotilla.broker.lag.GroupCounts;
 import io.flotilla.broker.lag.GroupLag;
 import io.flotilla.broker.lag.LagProbe;
+import io.flotilla.broker.lag.ListReadersHandler;
 import io.flotilla.broker.lag.MeasureLagHandler;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.SeriesSource;
@@ -25,12 +28,14 @@ import io.flotilla.broker.table.Tables;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The metrics of partitions, topics and groups. It works only when somebody scrapes. */
+/** The metrics of partitions, topics and groups. It works only on request. */
 @NullMarked
 public final class MetricsComponent implements Component {
     private final BrokerParts parts;
     private final SharePartitions shares;
     private final Tables tables;
+    private final ExpiredRecords expired;
+    private final CommitReader commits;
     private final DescribeQueueHandler describeQueue;
 
     public MetricsComponent(
@@ -39,14 +44,16 @@ public final class MetricsComponent implements Component {
             ShareOffsets shareOffsets,
             SharePartitions shares,
             SeriesSource mirrors,
-            Tables tables) {
+            Tables tables,
+            ExpiredRecords expired) {
+        this.expired = expired;
         this.tables = tables;
         this.parts = parts;
         this.shares = shares;
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
         EventLoop loop = parts.metadataLoop();
         LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
-        CommitReader commits = new CommitReader(groups.coordinators(), shareOffsets, parts.metadata());
+        this.commits = new CommitReader(groups.coordinators(), shareOffsets, parts.metadata());
         this.describeQueue =
                 new DescribeQueueHandler(commits, probe, parts.environment().clock());
 
@@ -60,6 +67,7 @@ public final class MetricsComponent implements Component {
                                 mirrors,
                                 new TableSeries(tables),
                                 lag,
+                                expired,
                                 topics,
                                 shares.series()),
                         parts.config().get(MetricsProperties.MAX_SERIES));
@@ -70,6 +78,8 @@ public final class MetricsComponent implements Component {
         return List.of(
                 new MeasureLagHandler(parts.replicas(), shares),
                 describeQueue,
+                new ListReadersHandler(commits, parts.environment().clock()),
+                new DescribeExpiredHandler(expired),
                 new DescribeTablesHandler(tables),
                 new DescribeTrafficHandler(
                         parts.metrics(),

@@ -9,11 +9,14 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.lag.ExpiredRecords;
+import io.flotilla.broker.lag.ReaderSurvey;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.maintenance.Cleaner;
 import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.replica.PartitionReaders;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -33,14 +36,16 @@ public final class MaintenanceComponent implements Component {
     private final Scrubber scrubber;
     private final Cleaner cleaner;
 
-    public MaintenanceComponent(BrokerParts parts) {
+    public MaintenanceComponent(BrokerParts parts, ExpiredRecords expired) {
         this.config = parts.config();
         Environment environment = parts.environment();
         EventLoop loop = parts.metadataLoop();
         Replicas replicas = parts.replicas();
         Metrics metrics = parts.metrics();
+        PartitionReaders readers =
+                new ReaderSurvey(parts.view(), parts.controller(), loop, environment.clock(), expired);
         this.retention = PeriodicTask.every(
-                loop, config.get(LogProperties.LOG_RETENTION_CHECK_MS), () -> enforceRetention(parts));
+                loop, config.get(LogProperties.LOG_RETENTION_CHECK_MS), () -> enforceRetention(parts, readers));
         this.scrubber = new Scrubber(
                 loop,
                 environment.scheduler(),
@@ -69,12 +74,12 @@ public final class MaintenanceComponent implements Component {
                 metrics);
     }
 
-    private static void enforceRetention(BrokerParts parts) {
+    private static void enforceRetention(BrokerParts parts, PartitionReaders readers) {
         if (parts.layers(parts.metadata().image()).value(LogProperties.CLEANUP_PAUSED)) {
             LOG.warn("Retention and compaction are paused, so the disks fill. Check the topics' settings, and then run:"
                     + " flotilla cluster config unset log.cleanup.paused");
         }
-        parts.replicas().enforceRetention();
+        parts.replicas().enforceRetention(readers);
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.flotilla.broker.metadata.mirror;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.SchemaValidation;
+import io.flotilla.broker.config.StickySettings;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigSource;
@@ -70,6 +72,8 @@ public record MirroredSettings(
             if (entry.value() != null
                     && (setOnTopic
                             || EFFECTIVE.contains(entry.name())
+                            || (RetentionHold.NAMES.contains(entry.name())
+                                    && StickySettings.sticks(entry.name(), entry.value()))
                             || DeletionProtection.isOn(Map.of(entry.name(), entry.value())))) {
                 if (!setOnTopic) {
                     settings.defaults.add(entry.name());

@@ -50,7 +50,9 @@ class TopicPropertiesTest {
                                 "deletion.protection",
                                 "leaders.preference")
                         .contains(name))
-                .filteredOn(name -> !name.startsWith("confluent.") && !name.startsWith("iceberg."))
+                .filteredOn(name -> !name.startsWith("confluent.")
+                        && !name.startsWith("iceberg.")
+                        && !RetentionHold.NAMES.contains(name))
                 .filteredOn(name -> !name.endsWith(".throttled.replicas")) // Kafka's, though not its clients'
                 .allSatisfy(name -> assertThat(kafkas).contains(name));
     }

@@ -1,0 +1,62 @@
+package io.flotilla.broker.config.properties;
+
+import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.ValueType;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The groups for which a topic's retention waits, and the bounds of that wait. There are no cluster-wide defaults.
+ *
+ * @param groups the holders' ids, without repetitions
+ */
+@NullMarked
+public record RetentionHold(List<String> groups, long maxMs, long maxBytes) {
+    private static final int MAX_GROUPS = 100;
+    private static final String ALLOWED = "up to " + MAX_GROUPS + " group ids, separated by commas, without wildcards";
+
+    public static final Property<List<String>> GROUPS = Property.parsed(
+                    "retention.hold.groups", ValueType.LIST, ALLOWED, RetentionHold::parseGroups)
+            .byDefault("")
+            .doc(
+                    "Retention waits until these groups have finished a record; see [holds](../develop/groups.md#keep-unread-records).");
+    public static final Property<Long> MS = Property.longInteger("retention.hold.ms")
+            .range(0, Long.MAX_VALUE)
+            .byDefault("604800000")
+            .doc(
+                    "How long expired records wait for those groups, in milliseconds. A broker's restart restarts its wait.");
+    public static final Property<Long> BYTES = Property.longInteger("retention.hold.bytes")
+            .range(0, Long.MAX_VALUE)
+            .byDefault("10737418240")
+            .doc("How many expired bytes of a partition wait for those groups, rounded up to segments.");
+
+    public static final List<String> NAMES = List.of(GROUPS.name(), MS.name(), BYTES.name());
+
+    /** Takes what is set on a topic, which the metadata leader has checked. */
+    public static RetentionHold of(Map<String, String> topic) {
+        return new RetentionHold(value(GROUPS, topic), value(MS, topic), value(BYTES, topic));
+    }
+
+    public boolean isOn() {
+        return !groups.isEmpty();
+    }
+
+    private static <T> T value(Property<T> property, Map<String, String> topic) {
+        String text = topic.get(property.name());
+        return text == null ? property.defaultValue() : property.parse(text);
+    }
+
+    private static List<String> parseGroups(String text) {
+        List<String> groups = Arrays.stream(text.split(","))
+                .map(String::strip)
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .toList();
+        if (groups.size() > MAX_GROUPS || text.contains("*")) {
+            throw new IllegalArgumentException("must be " + ALLOWED);
+        }
+        return groups;
+    }
+}

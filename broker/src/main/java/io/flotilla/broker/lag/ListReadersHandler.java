@@ -1,0 +1,91 @@
+package io.flotilla.broker.lag;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.group.GroupActivity;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ListReadersRequest;
+import io.flotilla.wire.message.ListReadersResponse;
+import io.flotilla.wire.message.ListReadersResponse.Reader;
+import io.flotilla.wire.message.RedriveGroups;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** ListReaders, between brokers: where the groups that this broker coordinates stand in partitions whose records are about to expire. */
+public final class ListReadersHandler implements Handler<ListReadersRequest, ListReadersResponse> {
+    /** A group without members stays active for this long: an application that is down is the most likely to miss records. */
+    private static final long ACTIVE_MS = TimeUnit.DAYS.toMillis(7);
+
+    /** Bounds a response. Holders come first. */
+    private static final int MAX_READERS = 20_000;
+
+    private final CommitReader reader;
+    private final Clock clock;
+
+    public ListReadersHandler(CommitReader reader, Clock clock) {
+        this.reader = reader;
+        this.clock = clock;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.LIST_READERS;
+    }
+
+    @Override
+    public Access<ListReadersRequest, ListReadersResponse> access() {
+        return Access.cluster(Operation.CLUSTER_ACTION);
+    }
+
+    @Override
+    public CompletableFuture<ListReadersResponse> handle(RequestContext context, ListReadersRequest request) {
+        Set<String> holders = new HashSet<>(request.holders());
+        Map<PartitionId, Long> due = new HashMap<>();
+        request.partitions()
+                .forEach(each -> due.put(new PartitionId(each.topicId(), each.partition()), each.dueOffset()));
+        return reader.readMatching(group -> holders.contains(group.groupId()) || isActive(group), due::containsKey)
+                .thenApply(commits -> ListReadersResponse.builder()
+                        .readers(commits.stream()
+                                .filter(commit -> holders.contains(commit.group())
+                                        || commit.position().offset()
+                                                < due.getOrDefault(
+                                                        commit.position().partition(), 0L))
+                                .sorted(Comparator.comparing(commit -> !holders.contains(commit.group())))
+                                .limit(MAX_READERS)
+                                .map(ListReadersHandler::describe)
+                                .toList())
+                        .build())
+                .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
+    }
+
+    private boolean isActive(GroupActivity group) {
+        boolean unknown = group.lastUsedMs() <= 0;
+        return (unknown || group.lastUsedMs() > clock.millis() - ACTIVE_MS) && !RedriveGroups.includes(group.groupId());
+    }
+
+    private static Reader describe(Commit commit) {
+        PartitionId partition = commit.position().partition();
+        return new Reader(
+                commit.group(),
+                partition.topicId(),
+                partition.partition(),
+                commit.position().offset());
+    }
+
+    @Override
+    public ListReadersResponse error(
+            RequestContext context, ListReadersRequest request, ErrorCode error, String message) {
+        return ListReadersResponse.builder().errorCode(error.code()).build();
+    }
+}

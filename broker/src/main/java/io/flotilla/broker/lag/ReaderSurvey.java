@@ -1,0 +1,174 @@
+package io.flotilla.broker.lag;
+
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionReaders;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.message.ListReadersRequest;
+import io.flotilla.wire.message.ListReadersResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks every broker for the positions of its groups before retention deletes records. The partitions of one retention check share a request.
+ * Every wait is bounded, because retention must free disks while coordinators are unavailable.
+ */
+public final class ReaderSurvey implements PartitionReaders {
+    private static final Logger LOG = LoggerFactory.getLogger(ReaderSurvey.class);
+    private static final long GATHER_MS = 20;
+    private static final long TIMEOUT_MS = 3_000;
+
+    /** Positions that are older, as after a pause of the process, count as unknown. */
+    private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int PARTITIONS_PER_REQUEST = 1_000;
+
+    /** A group that is further behind has more than markers before it, so the log need not be read. */
+    private static final int MAX_MARKERS = 16;
+
+    private record Question(ReplicaView replica, long dueOffset, CompletableFuture<Map<String, Long>> answer) {}
+
+    private final ClusterView view;
+    private final ControllerClient brokers;
+    private final EventLoop loop;
+    private final Clock clock;
+    private final ExpiredRecords expired;
+    private final LogThrottle logThrottle;
+
+    /** Belongs to the loop. Unless it is empty, a request is scheduled. */
+    private final List<Question> waiting = new ArrayList<>();
+
+    public ReaderSurvey(
+            ClusterView view, ControllerClient brokers, EventLoop loop, Clock clock, ExpiredRecords expired) {
+        this.view = view;
+        this.brokers = brokers;
+        this.loop = loop;
+        this.clock = clock;
+        this.expired = expired;
+        this.logThrottle = new LogThrottle(clock);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Long>> positions(ReplicaView replica, long dueOffset) {
+        if (!view.image().features().allows(FormatGate.READER_SURVEYS)) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        long startNanos = clock.nanoTime();
+        Question question = new Question(replica, dueOffset, new CompletableFuture<>());
+        loop.execute(() -> enqueue(question));
+        return question.answer()
+                .thenComposeAsync(positions -> skipMarkers(question, positions), replica.loop())
+                .thenApplyAsync(
+                        positions -> {
+                            Map<String, Long> fresh =
+                                    clock.nanoTime() - startNanos < MAX_AGE_NANOS ? positions : Map.of();
+                            warnOfUnknownHolders(replica, fresh);
+                            return fresh;
+                        },
+                        replica.loop());
+    }
+
+    private void enqueue(Question question) {
+        if (waiting.isEmpty()) {
+            loop.schedule(this::askForWaiting, GATHER_MS);
+        }
+        waiting.add(question);
+    }
+
+    private void askForWaiting() {
+        while (!waiting.isEmpty()) {
+            List<Question> first = waiting.subList(0, Math.min(waiting.size(), PARTITIONS_PER_REQUEST));
+            ask(List.copyOf(first));
+            first.clear();
+        }
+    }
+
+    private void ask(List<Question> questions) {
+        ListReadersRequest request = new ListReadersRequest(
+                questions.stream()
+                        .flatMap(each -> each.replica().config().hold().groups().stream())
+                        .distinct()
+                        .toList(),
+                questions.stream()
+                        .map(each -> new ListReadersRequest.Partition(
+                                each.replica().id().topicId(),
+                                each.replica().id().partition(),
+                                each.dueOffset()))
+                        .toList());
+        CompletableFuture<List<ListReadersResponse>> responses = Futures.gather(
+                view.aliveBrokers(view.image()),
+                broker -> orElse(
+                        brokers.askBroker(broker.id(), ApiKey.LIST_READERS, request),
+                        ListReadersResponse.builder().build()));
+        Futures.then(responses, loop, all -> {
+            Map<PartitionId, Map<String, Long>> positions = new HashMap<>();
+            // Two brokers may answer for a group whose coordinator moves.
+            all.stream().flatMap(response -> response.readers().stream()).forEach(reader -> positions
+                    .computeIfAbsent(new PartitionId(reader.topicId(), reader.partition()), id -> new TreeMap<>())
+                    .merge(reader.groupId(), reader.offset(), Math::min));
+            questions.forEach(each ->
+                    each.answer().complete(positions.getOrDefault(each.replica().id(), Map.of())));
+        });
+    }
+
+    /** Moves the positions just below the due offset to their next record, one read at a time. */
+    private CompletableFuture<Map<String, Long>> skipMarkers(Question question, Map<String, Long> positions) {
+        ReplicaView replica = question.replica();
+        Map<String, Long> moved = new TreeMap<>(positions);
+        CompletableFuture<Void> reads = Futures.done();
+        for (long offset :
+                new TreeSet<>(positions.values()).subSet(question.dueOffset() - MAX_MARKERS, question.dueOffset())) {
+            reads = reads.thenCompose(nothing -> replica.ask(() -> FirstRecord.from(replica, offset)))
+                    .thenAccept(first ->
+                            moved.replaceAll((group, position) -> position == offset ? first.offset() : position));
+        }
+        return orElse(reads.thenApply(nothing -> moved), positions);
+    }
+
+    /** Completes with the fallback if the future fails or takes too long. */
+    private <T> CompletableFuture<T> orElse(CompletableFuture<T> future, T fallback) {
+        CompletableFuture<T> bounded = future.exceptionally(failure -> fallback);
+        EventLoop.Timer timer = loop.schedule(() -> bounded.complete(fallback), TIMEOUT_MS);
+        return bounded.whenComplete((result, failure) -> timer.cancel());
+    }
+
+    private void warnOfUnknownHolders(ReplicaView replica, Map<String, Long> positions) {
+        List<String> unknown = replica.config().hold().groups().stream()
+                .filter(group -> !positions.containsKey(group))
+                .toList();
+        if (!unknown.isEmpty()) {
+            logThrottle.log(
+                    LOG.atWarn(),
+                    "{}: retention waits for the groups {}, which have no offset here or whose coordinator did not answer. Check the names in retention.hold.groups",
+                    replica.name(),
+                    unknown);
+        }
+    }
+
+    @Override
+    public void expiredUnread(ReplicaView replica, String group, long from, long to) {
+        expired.add(group, replica.id().topicId(), to - from);
+        logThrottle.log(
+                LOG.atWarn(),
+                "{}: retention deleted offsets {} to {} before group {} had finished them",
+                replica.name(),
+                from,
+                to - 1,
+                group);
+    }
+}
