@@ -9,6 +9,8 @@ import java.util.function.Predicate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.exceptions.NoSuchNamespaceException;
+import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.util.PropertyUtil;
@@ -34,7 +36,12 @@ final class MaintainedTable {
 
     TableVersion load() {
         checkRunning();
-        Table table = catalog.load(name());
+        Table table;
+        try {
+            table = catalog.load(name());
+        } catch (NoSuchTableException | NoSuchNamespaceException e) {
+            throw new CancellationException("The committer has yet to create the table");
+        }
         if (table.currentSnapshot() == null || !isOn(table)) {
             throw new CancellationException();
         }

@@ -43,6 +43,7 @@ final class TableUpkeepTest {
 
     @Test
     void runsOnlyWhereItIsWanted() {
+        lake.settle(); // a missing table is no problem
         lake.export(5);
         lake.table().updateProperties().remove("flotilla.upkeep").commit();
         assertIdle(lake.newUpkeep(UpkeepFixture.TOPIC, "auto"));

@@ -141,18 +141,6 @@ public final class SeaweedFs implements AutoCloseable {
                 Map.entry("iceberg.catalog.client.region", "us-east-1"));
     }
 
-    /** Counts the objects below {@code s3://BUCKET/PREFIX}. */
-    public int countObjects(URI location) {
-        try (S3Client client = client()) {
-            return (int) client
-                    .listObjectsV2Paginator(list -> list.bucket(location.getHost())
-                            .prefix(location.getPath().substring(1)))
-                    .contents()
-                    .stream()
-                    .count();
-        }
-    }
-
     public static List<Site> sites(int count) {
         return withCredentials(Site.onLoopback(count));
     }

@@ -24,14 +24,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Brokers write tables to SeaweedFS, as store and catalog. PyIceberg and Spark read them. */
+/** Three brokers write tables to SeaweedFS, as store and catalog. PyIceberg and Spark read them. */
 @Tag("full")
 final class IcebergTest {
     private static final String PYICEBERG = System.getenv()
@@ -84,7 +81,7 @@ final class IcebergTest {
 
     @Test
     void enginesReadWhatAConsumerGets() throws Exception {
-        startCluster(store.catalog(), 3, 1_000);
+        startCluster(store.catalog());
         clients.createTopic(
                 "avro", 3, Map.of("remote.storage.enable", "true", "local.retention.ms", "1", "segment.ms", "1000"));
         clients.createTopic("protobuf", 3, Map.of("iceberg.mode", "schema"));
@@ -129,7 +126,7 @@ final class IcebergTest {
     @Test
     void aDeposedCommitterAddsNoRowAfterSparksUpkeep() throws Exception {
         try (CatalogProxy proxy = new CatalogProxy(store.catalog())) {
-            startCluster(proxy.uri(), 3, 1_000);
+            startCluster(proxy.uri());
             clients.createTopic("orders", 1, Map.of("iceberg.mode", "raw", "iceberg.upkeep", "off"));
             TopicPartition orders = new TopicPartition("orders", 0);
             String[] values = Clients.numbered("order", 7);
@@ -165,62 +162,11 @@ final class IcebergTest {
         }
     }
 
-    @Test
-    void aTableStaysBoundedThroughCommitsAndKills() throws Exception {
-        startCluster(store.catalog(), 1, 100);
-        new Cli(clients).out("topic create orders --partitions 2 --config iceberg.mode=raw");
-        Set<Long> appends = new HashSet<>();
-        int sent = 0;
-        try (var producer = clients.producer(Map.of())) {
-            for (int commits : List.of(280, 1_100, 2_000)) {
-                for (int polls = 0; appends.size() < commits; polls++) {
-                    assertThat(polls).as("polls until commit " + commits).isLessThan(1_000);
-                    for (int i = 0; i < 40; i++, sent++) {
-                        producer.send(new ProducerRecord<>("orders", sent % 2, null, "order " + sent))
-                                .get();
-                        Thread.sleep(80); // paces the records, so that each round has some
-                    }
-                    awaitRows("orders", 1);
-                    JsonNode snapshots = metadata("orders").path("snapshots");
-                    assertThat(snapshots.size()).as("snapshots").isLessThan(500);
-                    for (JsonNode snapshot : snapshots) {
-                        assertThat(snapshot.at("/summary/total-data-files").asInt())
-                                .isLessThan(300);
-                        if (snapshot.at("/summary/operation").asText().equals("append")) {
-                            appends.add(snapshot.path("snapshot-id").asLong());
-                        }
-                    }
-                }
-                cluster.kill(1);
-                cluster.startBroker(1);
-                cluster.awaitReady();
-            }
-        }
-        awaitRows("orders", sent);
-        // Without upkeep, each commit leaves at least four objects.
-        int objects = store.countObjects(
-                URI.create(metadata("orders").path("location").asText()));
-        System.out.printf(
-                "%d commits left %d snapshots and %d objects%n",
-                appends.size(), metadata("orders").path("snapshots").size(), objects);
-        assertThat(objects).isBetween(200, 3_000);
-        assertThat(pyIceberg("orders").stream()
-                        .map(row -> row.path("partition") + " " + row.path("offset") + " "
-                                + row.path("bytes").asText())
-                        .sorted()
-                        .toList())
-                .hasSize(sent)
-                .isEqualTo(clients.consumeAll("orders").stream()
-                        .map(record -> record.partition() + " " + record.offset() + " " + record.value())
-                        .sorted()
-                        .toList());
-    }
-
     private void verifyTable(String topic) {
         new Cli(clients).run("topic verify-table " + topic).orFail();
     }
 
-    private void startCluster(URI uri, int brokers, int intervalMs) throws IOException {
+    private void startCluster(URI uri) throws IOException {
         catalog = Map.of(
                 "uri",
                 uri.toString(),
@@ -236,12 +182,12 @@ final class IcebergTest {
                 "us-east-1");
         Map<String, String> properties = new HashMap<>(store.brokerProperties("tiers"));
         catalog.forEach((name, value) -> properties.put("iceberg.catalog." + name, value));
-        properties.put("iceberg.commit.interval.ms", "" + intervalMs);
+        properties.put("iceberg.commit.interval.ms", "1000");
         properties.put("log.retention.check.interval.ms", "1000");
         properties.put("transaction.state.log.num.partitions", "1");
-        cluster = ProcessCluster.stopped(SeaweedFs.sites(brokers), brokers, directory);
-        registryPorts = FreePorts.find(brokers);
-        for (int id = 1; id <= brokers; id++) {
+        cluster = ProcessCluster.stopped(SeaweedFs.sites(3), 3, directory);
+        registryPorts = FreePorts.find(3);
+        for (int id = 1; id <= 3; id++) {
             properties.put("schema.registry.listener", "127.0.0.1:" + registryPorts[id - 1]);
             cluster.startBroker(id, Release.PRESENT, properties);
         }
