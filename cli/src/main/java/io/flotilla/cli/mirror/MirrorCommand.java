@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
             VerifyCommand.class,
             PromoteCommand.class,
             FailoverCommand.class,
+            ReturnCommand.class,
         })
 public final class MirrorCommand implements Runnable {
     /** The description of every command's first parameter. */

@@ -36,6 +36,7 @@ public final class KafkaClient implements AutoCloseable {
 
     private static final byte GROUP_KEY = 0;
     private static final byte TRANSACTION_KEY = 1;
+    private static final int FIRST_VERSION_WITH_MANY_KEYS = 4;
 
     private final List<HostPort> bootstrap;
     private final ClientProfile profile;
@@ -351,12 +352,19 @@ public final class KafkaClient implements AutoCloseable {
     }
 
     private int coordinator(byte keyType, String key, String name) {
-        FindCoordinatorRequest request = FindCoordinatorRequest.builder()
-                .keyType(keyType)
-                .coordinatorKeys(List.of(key))
-                .build();
-        FindCoordinatorResponse.Coordinator found =
-                call(request, FindCoordinatorResponse.class).coordinators().get(0);
+        BrokerConnection broker = anyConnection();
+        boolean takesList = broker.versionOf(ApiKey.FIND_COORDINATOR) >= FIRST_VERSION_WITH_MANY_KEYS;
+        var request = new FindCoordinatorRequest(takesList ? "" : key, keyType, takesList ? List.of(key) : List.of());
+        FindCoordinatorResponse response = broker.call(request, FindCoordinatorResponse.class, timeoutMs());
+        FindCoordinatorResponse.Coordinator found = takesList
+                ? response.coordinators().get(0)
+                : new FindCoordinatorResponse.Coordinator(
+                        key,
+                        response.nodeId(),
+                        response.host(),
+                        response.port(),
+                        response.errorCode(),
+                        response.errorMessage());
         check(
                 found.errorCode(),
                 "looking for the coordinator of " + name,

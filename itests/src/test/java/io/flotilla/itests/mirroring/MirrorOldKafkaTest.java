@@ -9,17 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.itests.harness.Await;
-import io.flotilla.itests.harness.Background;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.Command;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.ProcessCluster;
-import io.flotilla.itests.harness.Program;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.itests.harness.TransactionLoad;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,22 +29,23 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 @SuppressWarnings("try") // brokers and loads only have to run
 final class MirrorOldKafkaTest {
-    private static final String MODULE = "kafka-2.8-broker";
     private static final Map<TopicPartition, OffsetAndMetadata> OFFSETS =
             Map.of(new TopicPartition(TRIMMED, 0), new OffsetAndMetadata(50, "note"));
 
     private final Path directory = TestDirectory.empty("mirror-old-kafka");
-    private final int[] ports = FreePorts.find(2);
-    private final Clients source = new Clients("127.0.0.1:" + ports[0]);
 
     @Test
     void copiesStopsAtARecreatedTopicAndPromotes() throws Exception {
         assumeTrue(Command.of("kcat", "-V").works(), "kcat is not installed; on Debian: apt-get install kcat");
-        try (Background zooKeeper = startZooKeeper();
-                Background kafka = startKafka();
+        try (OldKafka kafka = new OldKafka(directory);
                 ProcessCluster flotilla = ProcessCluster.start(
-                        1, directory, Map.of("mirror.link.old.bootstrap.servers", source.bootstrap()));
-                Admin there = source.admin()) {
+                        1,
+                        directory,
+                        Map.of(
+                                "mirror.link.old.bootstrap.servers",
+                                kafka.clients().bootstrap()));
+                Admin there = kafka.clients().admin()) {
+            Clients source = kafka.clients();
             Clients target = new Clients(flotilla.bootstrap(), Map.of("allow.auto.create.topics", false));
             Cli cli = new Cli(target);
             Mirrored mirrored = new Mirrored("old", source, target, cli);
@@ -89,37 +85,5 @@ final class MirrorOldKafkaTest {
                     .isEqualTo(100);
             flotilla.assertLogsClean();
         }
-    }
-
-    private Background startZooKeeper() throws IOException {
-        return start("zookeeper", "org.apache.zookeeper.server.ZooKeeperServerMain", """
-                clientPortAddress=127.0.0.1
-                clientPort=%d
-                dataDir=%s
-                admin.enableServer=false
-                """.formatted(
-                        ports[1], directory.resolve("zookeeper")));
-    }
-
-    private Background startKafka() throws IOException {
-        return start("kafka", "kafka.Kafka", """
-                listeners=PLAINTEXT://%s
-                zookeeper.connect=127.0.0.1:%d
-                zookeeper.connection.timeout.ms=60000
-                log.dirs=%s
-                log.cleaner.dedupe.buffer.size=2097152
-                log.cleaner.backoff.ms=500
-                auto.create.topics.enable=false
-                offsets.topic.num.partitions=1
-                offsets.topic.replication.factor=1
-                transaction.state.log.num.partitions=1
-                transaction.state.log.replication.factor=1
-                transaction.state.log.min.isr=1
-                """.formatted(source.bootstrap(), ports[1], directory.resolve("kafka")));
-    }
-
-    private Background start(String name, String main, String properties) throws IOException {
-        Path file = Files.writeString(directory.resolve(name + ".properties"), properties);
-        return new Background(Program.of(MODULE, main).and(file.toString()), directory.resolve(name + ".log"));
     }
 }

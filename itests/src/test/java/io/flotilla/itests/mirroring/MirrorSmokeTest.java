@@ -10,11 +10,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A topic moves from one Flotilla cluster to another. */
+/** A topic moves from one Flotilla cluster to another, and back. */
 @ExtendWith(SharedCluster.class)
 final class MirrorSmokeTest {
     @Test
-    void aMirrorCopiesItsSourceAndTakesRecordsOncePromoted(Clients source, FeatureBroker target) throws Exception {
+    void aMirrorCopiesItsSourceTakesRecordsOncePromotedAndReturnsThem(Clients source, FeatureBroker target)
+            throws Exception {
         TopicPartition partition = new TopicPartition("mirrored", 0);
         source.createTopic("mirrored", 1);
         source.produce(partition, "before");
@@ -27,5 +28,11 @@ final class MirrorSmokeTest {
 
         assertThat(Clients.values(target.clients().consumeAll("mirrored")))
                 .containsExactly("before", "during", "after");
+
+        target.cli()
+                .out("mirror return " + FeatureBroker.LINK + " --yes --topics mirrored --source " + source.bootstrap());
+
+        assertThat(Mirrored.describe(source.consumeAll("mirrored")))
+                .isEqualTo(Mirrored.describe(target.clients().consumeAll("mirrored")));
     }
 }

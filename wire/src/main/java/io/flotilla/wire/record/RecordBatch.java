@@ -289,6 +289,17 @@ public final class RecordBatch {
         writeCrc();
     }
 
+    /** Turns a fetched batch into one that an idempotent producer sends outside a transaction, and computes the CRC again. */
+    public void reassign(long producerId, short producerEpoch, int baseSequence) {
+        setBaseOffset(0);
+        setPartitionLeaderEpoch(NO_LEADER_EPOCH);
+        buffer.setShort(position + ATTRIBUTES, attributes() & ~TRANSACTIONAL_BIT);
+        buffer.setLong(position + PRODUCER_ID, producerId);
+        buffer.setShort(position + PRODUCER_EPOCH, producerEpoch);
+        buffer.setInt(position + BASE_SEQUENCE, baseSequence);
+        writeCrc();
+    }
+
     /**
      * The CRC-32C of the bytes from attributes to the end of the batch.
      *

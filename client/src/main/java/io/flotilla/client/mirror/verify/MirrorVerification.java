@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares the mirrors of a link with their source, one partition after the other. Used once, by one thread. */
 public final class MirrorVerification {
     /** About 20 MB. */
-    private static final int MAX_GAPS = 250_000;
+    static final int MAX_GAPS = 250_000;
 
     private static final long COPY_WAIT_MS = 3_000;
 

@@ -1,0 +1,106 @@
+package io.flotilla.client.mirror.back;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
+import io.flotilla.client.Right.Operation;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Reads this cluster below the last stable offset. Blocks a partition that cannot be read. For one thread. */
+final class ReturnReader {
+    private static final int LEADER_BYTES = 8 << 20;
+    private static final int PARTITION_BYTES = 1 << 20;
+
+    /** Only a read from the object store waits, because each partition has records. */
+    private static final int WAIT_MS = 5_000;
+
+    private final ClusterView here;
+
+    ReturnReader(ClusterView here) {
+        this.here = here;
+    }
+
+    /** Fetches once for each of these. Some get nothing if others fill the response. */
+    void read(List<PendingWrites> wanted) {
+        Map<TopicPartition, PendingWrites> byId = new HashMap<>();
+        wanted.forEach(each -> byId.put(each.partition.id, each));
+        for (var response :
+                here.askLeaders(byId.keySet(), Short.MAX_VALUE, led -> request(led, byId), FetchResponse.class)) {
+            ClientException.check(response.errorCode(), "reading this cluster", null);
+            for (var topic : response.responses()) {
+                String name = here.directory().name(topic.topic(), topic.topicId());
+                topic.partitions()
+                        .forEach(fetched -> take(
+                                Objects.requireNonNull(byId.get(new TopicPartition(name, fetched.partitionIndex()))),
+                                fetched));
+            }
+        }
+    }
+
+    /** Counts what a partition needs from an offset to its end. Calls {@code progress} after each fetch. */
+    ReturnReport.Work count(ReturnPartition partition, long start, Runnable progress) {
+        ReturnReport.Work work = ReturnReport.Work.NONE;
+        for (long offset = start; offset < partition.end && partition.isOpen(); ) {
+            PendingWrites pending = new PendingWrites(partition, offset);
+            read(List.of(pending));
+            work = work.then(pending.work());
+            offset = pending.end();
+            progress.run();
+        }
+        return work;
+    }
+
+    private FetchRequest request(List<TopicPartition> led, Map<TopicPartition, PendingWrites> byId) {
+        return FetchRequest.builder()
+                .maxWaitMs(WAIT_MS)
+                .minBytes(1)
+                .maxBytes(LEADER_BYTES)
+                .isolationLevel(Isolation.READ_COMMITTED.code())
+                .topics(TopicPartition.nest(
+                        led,
+                        id -> FetchRequest.Partition.builder()
+                                .partition(id.partition())
+                                .fetchOffset(
+                                        Objects.requireNonNull(byId.get(id)).end())
+                                // Equal shares let all partitions use the same requests to Kafka.
+                                .partitionMaxBytes(Math.min(PARTITION_BYTES, 2 * LEADER_BYTES / led.size()))
+                                .build(),
+                        (topic, partitions) -> FetchRequest.Topic.builder()
+                                .topic(topic)
+                                .topicId(here.directory().id(topic))
+                                .partitions(partitions)
+                                .build()))
+                .build();
+    }
+
+    private void take(PendingWrites pending, FetchResponse.Partition fetched) {
+        ReturnPartition partition = pending.partition;
+        if (fetched.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
+            long start = here.starts(List.of(partition.id)).getOrDefault(partition.id, 0L);
+            if (start <= pending.end()) {
+                throw ClientException.network(partition.id + " has no offset " + pending.end() + " here");
+            } else if (partition.topic.isRepartition()) {
+                pending.fillTo(start);
+            } else {
+                partition.blockForRetention(start);
+            }
+            return;
+        }
+        try {
+            here.client.check(
+                    fetched.errorCode(), "reading " + partition.id, null, Operation.READ.onTopic(partition.id.topic()));
+            pending.add(fetched);
+        } catch (ClientException e) {
+            if (e.retriable() && e.error() != ErrorCode.CORRUPT_MESSAGE) {
+                throw e;
+            }
+            partition.block(String.valueOf(e.getMessage()));
+        }
+    }
+}
