@@ -37,6 +37,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,6 @@ final class LongLivedTableTest {
     @AutoClose
     private final CatalogServer catalog = new CatalogServer();
 
-    @AutoClose("destroyForcibly")
     private volatile Process broker;
 
     private final Semaphore commits = new Semaphore(0);
@@ -78,6 +78,13 @@ final class LongLivedTableTest {
     LongLivedTableTest() throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + free.getLocalPort();
+        }
+    }
+
+    @AfterEach
+    void killBroker() throws InterruptedException {
+        if (broker != null) {
+            broker.destroyForcibly().waitFor();
         }
     }
 
@@ -110,7 +117,7 @@ final class LongLivedTableTest {
             }
         }
         List<String> consumed = consume(client);
-        broker.destroyForcibly().waitFor();
+        killBroker();
         assertThat(starts).isEqualTo(1 + KILLS.size());
         try (Stream<Path> stored = Files.walk(directory.resolve("store"))) {
             long files = stored.filter(Files::isRegularFile).count();
