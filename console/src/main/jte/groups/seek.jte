@@ -6,7 +6,7 @@
 @import java.util.List
 @param Visit visit
 @param SeekForm.Model model
-!{Group group = model.group();}
+!{Group group = model.group(); boolean live = !group.members().isEmpty(); boolean refused = live && group.type() == GroupType.STREAMS;}
 @template.groups.frame(visit = visit, group = group, content = @`
   <form class="toolbar" method="get" action="/group/seek">
     <input type="hidden" name="id" value="${group.id()}">
@@ -18,7 +18,7 @@
     <button class="${model.preview() == null ? "primary" : null}">Preview</button>
   </form>
   <div class="stack">
-    @if(!group.members().isEmpty())@template.groups.occupied(group = group)@endif
+    @if(refused)@template.groups.occupied(group = group)@endif
     @if(model.preview() == null)
       <section class="card">@template.ui.empty(title = "Choose where the group reads next", content = @`The preview shows each new offset, and changes nothing.`)</section>
     @elseif(model.preview().failed())
@@ -49,11 +49,12 @@
         </table></div>
         @template.ui.pager(visit = visit, paging = paging)
       </section>
-      @if(group.members().isEmpty())
+      @if(!refused)
         <section class="card narrow">
-          @template.ui.form(visit = visit, action = preview.action(), submit = "Set offsets", danger = true, content = @`
+          @template.ui.form(visit = visit, action = preview.action(), submit = live ? "Seek live" : "Set offsets", danger = true, content = @`
             @if(visit.text("to").equals("end"))<p>The group also skips the records that arrive until you confirm.</p>@endif
             @if(group.type() == GroupType.SHARE)<p>A share group forgets what it has acknowledged in these partitions.</p>@endif
+            @if(live)<p>This pauses the members, sets the offsets and resumes them. A paused group stays paused. If members need over 20 seconds to stop, pause the group first.</p>@endif
             @template.ui.confirm(name = group.id())
           `)
         </section>

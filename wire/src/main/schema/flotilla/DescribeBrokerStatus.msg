@@ -35,3 +35,4 @@ response
     alive        bool        # heartbeats pass directly in both directions
     connected    bool        # the connection that this broker opens is up
   cleanupPaused  bool        # log.cleanup.paused
+  pausedGroups   []string    tag 0   # the first 100 groups with the setting `paused`

@@ -35,3 +35,4 @@ data GroupMetadataValue versions 0-4 flexible 4+
     sessionTimeout       int32
     subscription         bytes
     assignment           bytes
+  paused                 bool      4+ tag 10000 ignorable   # a pause emptied the assignments; not in Kafka. Since format version 6

@@ -34,7 +34,8 @@ public record GroupConfig(
             boolean renewEnabled,
             Optional<String> deadLetterTopic,
             boolean deadLetterCopiesRecord,
-            Waits waits) {}
+            Waits waits,
+            PauseSetting pause) {}
 
     /** How long a share group's records wait: between deliveries, and before the first. 0 is no wait. */
     public record Waits(int backoffMs, int maxBackoffMs, int delayMs) {
@@ -72,7 +73,8 @@ public record GroupConfig(
                         new Waits(
                                 GroupKeys.SHARE_BACKOFF_MS.value(group, layers),
                                 GroupKeys.SHARE_MAX_BACKOFF_MS.value(group, layers),
-                                GroupKeys.SHARE_DELAY_MS.value(group, layers))),
+                                GroupKeys.SHARE_DELAY_MS.value(group, layers)),
+                        PauseSetting.of(group)),
                 new TaskPlacement(
                         GroupKeys.STREAMS_STANDBYS.value(group, layers),
                         GroupKeys.STREAMS_RACK_TAGS.value(group, layers),

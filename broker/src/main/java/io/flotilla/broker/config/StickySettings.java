@@ -1,6 +1,7 @@
 package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.iceberg.IcebergTopic;
+import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.TopicProperties;
@@ -34,6 +35,7 @@ public final class StickySettings {
                             UploadProperties.BACKUP,
                             UploadProperties.DELETE_DELAY_MS,
                             LogProperties.CLEANUP_PAUSED,
+                            GroupKeys.PAUSED.property(),
                             LogProperties.DEFAULT_DELETION_PROTECTION,
                             LogProperties.TOPIC_RULES))
             .flatMap(group -> group)
@@ -41,7 +43,7 @@ public final class StickySettings {
 
     private StickySettings() {}
 
-    /** Whether this stored setting of a topic or of brokers survives. One at its built-in default guards nothing. */
+    /** Whether this stored setting of a topic, a group or brokers survives. One at its built-in default guards nothing. */
     public static boolean sticks(String name, String value) {
         Property<?> property = BY_NAME.get(name);
         if (name.equals(UploadProperties.DELETE_DELAY_MS.name())) {

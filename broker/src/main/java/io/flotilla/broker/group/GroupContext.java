@@ -1,5 +1,6 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
@@ -23,4 +24,9 @@ public record GroupContext(
         Supplier<MetadataImage> metadata,
         Executor background,
         GroupIds ids,
-        HeapAccount heap) {}
+        HeapAccount heap) {
+    /** Returns whether a group's settings ask for a pause now. */
+    public boolean isPaused(String groupId) {
+        return PauseSetting.of(metadata.get().groupConfigs(groupId)).appliesAt(clock.millis());
+    }
+}

@@ -31,6 +31,7 @@ import io.flotilla.broker.internaltopic.CoordinatorMachine;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.OffsetCommitKey;
 import io.flotilla.wire.record.Record;
@@ -69,6 +70,7 @@ public final class GroupMachine implements CoordinatorMachine {
     private final Joins joins;
     private final Membership membership;
     private final Offsets offsets;
+    private final Pauses pauses;
     private final CopiedOffsets copied;
     private final Retention retention;
     private final HeapAccount account;
@@ -89,14 +91,16 @@ public final class GroupMachine implements CoordinatorMachine {
         this.account = new HeapAccount(memory);
         this.ids = new GroupIds(groups, account);
         this.pending = new PendingOffsets(account::add);
-        this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes);
+        GroupContext context =
+                new GroupContext(clock, random, timers, plugins.metadata(), plugins.background(), ids, account);
+        this.pauses = new Pauses(groups, context, pending);
+        this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes, context::isPaused);
         this.joins = new Joins(groups, settings, clock, random, rebalances, account);
         this.membership = new Membership(groups, rebalances);
         this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, plugins.metadata());
-        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending, copied);
+        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending, copied, pauses);
         this.retention = new Retention(groups, ids, offsets, settings, timers, maxBatchBytes);
-        GroupContext context =
-                new GroupContext(clock, random, timers, plugins.metadata(), plugins.background(), ids, account);
+
         plugins.types().forEach(type -> ids.add(type.apply(context)));
     }
 
@@ -170,6 +174,15 @@ public final class GroupMachine implements CoordinatorMachine {
     /** One error code for each offset, in order. */
     public Outcome<List<ErrorCode>> commit(CommitCommand command) {
         return offsets.commit(command, false);
+    }
+
+    /** Like {@link #commit} for an operator, and logs the old offsets. */
+    public Outcome<List<ErrorCode>> seek(CommitCommand command, Principal caller) {
+        return offsets.seek(command, caller);
+    }
+
+    public Outcome<DescribeGroupPauseResponse> describePause(String groupId) {
+        return Outcome.read(pauses.describe(groupId));
     }
 
     /** Stores the offsets that a mirror link read at its source; answers NON_EMPTY_GROUP if this cluster uses the group itself. */

@@ -66,6 +66,16 @@ public interface GroupType {
     /** Returns the topics that the members read. Their offsets neither expire nor can be deleted. */
     Set<String> subscribedTopics(String groupId);
 
+    /** Returns whether a pause stops the members of such groups. */
+    default boolean canPause() {
+        return false;
+    }
+
+    /** Returns the ids of the members that a pause waits for, because they hold partitions. */
+    default List<String> busyMembers(String groupId) {
+        return List.of();
+    }
+
     /** Returns what serves classic members in groups of this type; null if they cannot join. */
     default @Nullable ClassicProtocol classicMembers() {
         return null;

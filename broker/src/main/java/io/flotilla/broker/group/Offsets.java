@@ -3,6 +3,7 @@ package io.flotilla.broker.group;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.group.classic.ClassicPause;
 import io.flotilla.broker.group.classic.EachResult;
 import io.flotilla.broker.group.classic.Group;
 import io.flotilla.broker.group.classic.GroupRecords;
@@ -16,6 +17,7 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetCommitKey;
 import io.flotilla.wire.message.RedriveGroups;
@@ -38,6 +40,7 @@ final class Offsets {
     private final Rebalances rebalances;
     private final PendingOffsets pending;
     private final CopiedOffsets copied;
+    private final Pauses pauses;
 
     Offsets(
             Map<String, Group> groups,
@@ -46,7 +49,8 @@ final class Offsets {
             Clock clock,
             Rebalances rebalances,
             PendingOffsets pending,
-            CopiedOffsets copied) {
+            CopiedOffsets copied,
+            Pauses pauses) {
         this.groups = groups;
         this.ids = ids;
         this.settings = settings;
@@ -54,6 +58,7 @@ final class Offsets {
         this.rebalances = rebalances;
         this.pending = pending;
         this.copied = copied;
+        this.pauses = pauses;
     }
 
     /** One error code for each offset, in order. */
@@ -93,13 +98,32 @@ final class Offsets {
         return new Outcome<>(records, results);
     }
 
+    Outcome<List<ErrorCode>> seek(CommitCommand command, Principal caller) {
+        Outcome<List<ErrorCode>> outcome = commit(command, false);
+        if (!outcome.records().isEmpty()) {
+            Group group = groups.get(command.groupId());
+            SeekLog log = new SeekLog(command.groupId(), caller);
+            for (CommitCommand.OffsetToCommit each : command.offsets()) {
+                TopicPartition at = each.partition();
+                CommittedOffset old = group == null ? null : group.offsets.get(at.topic(), at.partition());
+                log.add(at.topic(), at.partition(), old == null ? -1 : old.offset(), each.offset());
+            }
+            log.write();
+        }
+        return outcome;
+    }
+
     private ErrorCode checkCommit(Group group, CommitCommand command, boolean transactional) {
         GroupType type = ids.typeOf(command.groupId());
+        if (type != null && !type.commitsOffsets()) {
+            return ErrorCode.GROUP_ID_NOT_FOUND;
+        }
+        if (namesNoMember(command) && pauses.isComplete(command.groupId())) {
+            // Older producers name no member, so a transactional commit is a late one, not a seek.
+            return transactional ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.NONE;
+        }
         if (type == null) {
             return transactional ? mayCommitInTransaction(group, command) : mayCommit(group, command);
-        }
-        if (!type.commitsOffsets()) {
-            return ErrorCode.GROUP_ID_NOT_FOUND;
         }
         boolean unmanaged = command.generation() < 0 && !type.hasMembers(command.groupId());
         if (unmanaged || (transactional && namesNoMember(command))) {
@@ -139,7 +163,8 @@ final class Offsets {
         if (error != ErrorCode.NONE) {
             return error;
         }
-        if (command.generation() != group.generation) {
+        if (command.generation() != group.generation
+                || ClassicPause.hasRevoked(group, command.member().memberId())) {
             return ErrorCode.ILLEGAL_GENERATION;
         }
         // The new generation has no assignment yet, so whatever the member read belongs to the one before.
@@ -191,7 +216,7 @@ final class Offsets {
         GroupType type = ids.typeOf(groupId);
         boolean hasMembers = type == null ? !group.members().isEmpty() : type.hasMembers(groupId);
         long emptySince = type == null ? group.stateTimestamp() : type.emptySince(groupId);
-        long lastUsedMs = hasMembers || hasPending(group)
+        long lastUsedMs = hasMembers || hasPending(group) || pauses.isRequested(groupId)
                 ? GroupActivity.IN_USE
                 : Math.max(emptySince, group.offsets.lastCommitMs());
         return new GroupActivity(groupId, lastUsedMs, group.offsets.size());
@@ -271,7 +296,7 @@ final class Offsets {
      * or resets offsets, commits to groups that have long been empty.
      */
     List<MachineRecord> forgetExpired(Group group) {
-        if (RedriveGroups.includes(group.id)) {
+        if (RedriveGroups.includes(group.id) || pauses.isRequested(group.id)) {
             return new ArrayList<>();
         }
         GroupType type = ids.typeOf(group.id);

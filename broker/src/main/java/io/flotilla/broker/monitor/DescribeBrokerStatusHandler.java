@@ -1,7 +1,9 @@
 package io.flotilla.broker.monitor;
 
+import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.replica.Shards;
 import io.flotilla.broker.request.Access;
@@ -23,6 +25,8 @@ import java.util.function.Supplier;
 /** DescribeBrokerStatus (32097), for the health check: what this broker knows about itself, such as its fitness and links. */
 public final class DescribeBrokerStatusHandler
         implements Handler<DescribeBrokerStatusRequest, DescribeBrokerStatusResponse> {
+    private static final int MAX_PAUSED_GROUPS = 100;
+
     private final int nodeId;
     private final Supplier<DescribeBrokerStatusResponse.Builder> listenerStatus;
     private final MetadataCache metadata;
@@ -84,6 +88,7 @@ public final class DescribeBrokerStatusHandler
                 .problems(problems())
                 .disks(disks.describe())
                 .links(links())
+                .pausedGroups(pausedGroups())
                 .cleanupPaused(cleanupPaused.getAsBoolean())
                 .build());
     }
@@ -98,6 +103,14 @@ public final class DescribeBrokerStatusHandler
         return metadata.image().brokers().keySet().stream()
                 .filter(id -> id != nodeId)
                 .map(id -> new Link(id, shards.isAlive(id), peers.isConnected(id)))
+                .toList();
+    }
+
+    private List<String> pausedGroups() {
+        MetadataImage image = metadata.image();
+        return image.configuredGroups().stream()
+                .filter(id -> PauseSetting.of(image.groupConfigs(id)).indefinite())
+                .limit(MAX_PAUSED_GROUPS)
                 .toList();
     }
 }

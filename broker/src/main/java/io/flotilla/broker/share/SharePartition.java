@@ -53,6 +53,9 @@ final class SharePartition {
     /** As of the last tick. */
     private volatile @Nullable String blockedBy;
 
+    /** As of the last {@link #followPause}. */
+    private boolean paused;
+
     private boolean loading;
     private boolean closed;
     private long lastFetchNanos;
@@ -152,7 +155,21 @@ final class SharePartition {
     /** Returns null unless the current state is loaded. */
     @Nullable
     CompletableFuture<Queue> count(long startOffset) {
+        followPause();
         return deliveries == null ? null : deliveries.count(startOffset);
+    }
+
+    /** Notices the start or end of a pause. A seek may have replaced the stored state during one. */
+    private void followPause() {
+        followPause(services.configs().apply(key.groupId()));
+    }
+
+    private void followPause(Delivery config) {
+        boolean wasPaused = paused;
+        paused = config.pause().appliesAt(services.clock().millis());
+        if (wasPaused && !paused) {
+            verify();
+        }
     }
 
     void verify() {
@@ -169,7 +186,8 @@ final class SharePartition {
             return Acquired.Later.WAITING;
         }
         Delivery config = deliveries.config();
-        Acquired acquired = deliveries.acquire(demand, config);
+        followPause(config);
+        Acquired acquired = paused ? Acquired.Later.WAITING : deliveries.acquire(demand, config);
         if (acquired instanceof Acquired.Later) {
             watchers.put(demand.memberId(), watcher);
             awaitRecord(config.readCommitted());
@@ -214,6 +232,7 @@ final class SharePartition {
             close();
             return;
         }
+        followPause();
         long delayMs = TICK_MS;
         if (deliveries != null) {
             if (unused) {

@@ -224,6 +224,15 @@ class ConfigChangesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"paused, true", "paused.until.ms, 1000"})
+    void aPauseNeedsFormat6(String name, String value) {
+        upgradeToFormat(5);
+        assertThat(change(GROUP, "g", op(SET, name, value))).isNotEqualTo(NONE);
+        upgradeToFormat(6);
+        assertThat(change(GROUP, "g", op(SET, name, value))).isEqualTo(NONE);
+    }
+
+    @ParameterizedTest
     @CsvSource({"share.redelivery.backoff.ms", "share.redelivery.backoff.max.ms", "share.delivery.delay.ms"})
     void aQueuesWaitsNeedFormat5(String name) {
         upgradeToFormat(4);

@@ -1,6 +1,7 @@
 package io.flotilla.broker.metadata;
 
 import io.flotilla.wire.message.ClusterBrokerRecord;
+import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.ClusterTopicRecord;
 import io.flotilla.wire.message.ClusterTopicRemovalRecord;
 import io.flotilla.wire.message.Message;
@@ -29,6 +30,10 @@ public final class TestMetadata implements MetadataCache {
                 .partitions(Collections.nCopies(partitions, partition))
                 .build());
         return image.topic(name);
+    }
+
+    public void configureGroup(String id, String name, String value) {
+        apply(new ClusterConfigRecord(ConfigResource.GROUP, id, name, value));
     }
 
     public void removeTopic(String name) {

@@ -9,6 +9,7 @@ import io.flotilla.cli.output.Listing;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import java.io.PrintWriter;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
 @NullMarked
 @Command(
         name = "group",
-        description = "List, describe, configure, seek and delete consumer, share and streams groups.",
+        description = "List, describe, configure, pause, seek and delete consumer, share and streams groups.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {GroupDeleteCommand.class, GroupRedriveCommand.class, GroupSeekCommand.class})
 public final class GroupCommand implements Runnable {
@@ -38,7 +39,7 @@ public final class GroupCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Say what to do: list, describe, alter, seek, redrive or delete.");
+                spec.commandLine(), "Say what to do: list, describe, alter, pause, resume, seek, redrive or delete.");
     }
 
     @Command(name = "list", description = "List the groups.")
@@ -123,6 +124,44 @@ public final class GroupCommand implements Runnable {
         try (KafkaClient client = cluster.connect()) {
             new Configs(client).alter(Configs.Resource.GROUP, id, settings.change());
             settings.print(SettingScope.GROUP, out());
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = {
+                "Stop a group's reading while its members keep running.",
+                "Returns once they have given up their partitions. Refuses Kafka Streams and Connect's workers."
+            })
+    void pause(
+            @Mixin BootstrapOption cluster,
+            @Parameters(paramLabel = "GROUP", description = "Its id.") String id,
+            @Mixin PauseWaitOption waitOption) {
+        GroupPause.Wait wait = waitOption.toWait(spec);
+        try (KafkaClient client = cluster.connect()) {
+            Group before = new Groups(client).describe(id);
+            GroupPause pause = new GroupPause(client, id);
+            pause.start();
+            pause.await(wait);
+            Group after = new Groups(client).describe(id);
+            out().println("Paused group " + id);
+            if (after.members().isEmpty()) {
+                out().println(
+                                "It has no members. The pause stops those that join, but no consumer that assigns its own partitions.");
+            }
+            after.missingOffsets(before.partitions()).ifPresent(out()::println);
+        }
+    }
+
+    @Command(name = "resume", description = "Let a paused group read again.")
+    void resume(@Mixin BootstrapOption cluster, @Parameters(paramLabel = "GROUP", description = "Its id.") String id) {
+        try (KafkaClient client = cluster.connect()) {
+            if (new GroupPause(client, id).resume()) {
+                out().println("Resumed group " + id);
+            } else {
+                Group existing = new Groups(client).describe(id);
+                out().println("Group " + existing.id() + " was not paused");
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Seek;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Spec;
         name = "seek",
         description = {
             "Set where a group of any type reads next.",
-            "The group must have no members. A share group forgets what it has acknowledged in these partitions."
+            "A group with members must be paused, or needs --live. A share group forgets what it has acknowledged in these partitions."
         })
 final class GroupSeekCommand implements Runnable {
     @Spec
@@ -77,6 +78,12 @@ final class GroupSeekCommand implements Runnable {
             description = "Create the group if it does not exist, for members of this type: consumer or share.")
     private @Nullable GroupType create;
 
+    @Option(names = "--live", description = "Pause the group, seek it and resume it, while its members keep running.")
+    private boolean live;
+
+    @Mixin
+    private PauseWaitOption waitOption;
+
     @Option(names = "--dry-run", description = "Show the new offsets, and change nothing.")
     private boolean dryRun;
 
@@ -92,13 +99,20 @@ final class GroupSeekCommand implements Runnable {
         usage.require(offset == null || offset >= 0, "--to-offset must be 0 or more");
         usage.require(numbers.isEmpty() || !topics.isEmpty(), "--partition needs --topic");
         usage.require(create == null || !topics.isEmpty(), "--create needs --topic");
+        usage.require(create == null || !live, "--live needs a group that exists, so omit --create");
+        GroupPause.Wait wait = waitOption.toWait(spec);
         try (KafkaClient client = cluster.connect()) {
             Group group = new Groups(client).find(id).orElseGet(this::newGroup);
             if (create != null && (create == GroupType.SHARE) != (group.type() == GroupType.SHARE)) {
                 throw new CommandException("group " + id + " exists as a " + group.type() + " group");
             }
             Seek seek = Seek.plan(client, group, partitions(client, group), position());
-            if (!dryRun) {
+            GroupPause pause = new GroupPause(client, id);
+            if (!dryRun
+                    && (live || (!group.members().isEmpty() && pause.describe().isPresent()))) {
+                seek = seek.applyLive(wait);
+                pause.describe().ifPresent(spec.commandLine().getErr()::println);
+            } else if (!dryRun) {
                 seek.apply();
             }
             print(seek.steps());

@@ -229,7 +229,8 @@ public final class BrokerConnection implements AutoCloseable {
         return responseType.cast(read(sent.api(), readFrame(sent, timeoutMs, Integer.MAX_VALUE), sent.version()));
     }
 
-    boolean supportsFormat(int version) {
+    /** Whether the broker's release knows a format version, whatever the cluster's level. */
+    public boolean supportsFormat(int version) {
         return versions.supports("flotilla.version", version);
     }
 

@@ -19,14 +19,16 @@ import org.jspecify.annotations.Nullable;
 public final class Seek {
     private final KafkaClient client;
     private final Group group;
+    private final Position to;
     private final SortedMap<TopicPartition, Long> targets;
 
     /** A partition's offset now, or null if the group has none, and afterwards. */
     public record Step(TopicPartition partition, @Nullable Long offset, long newOffset) {}
 
-    private Seek(KafkaClient client, Group group, SortedMap<TopicPartition, Long> targets) {
+    private Seek(KafkaClient client, Group group, Position to, SortedMap<TopicPartition, Long> targets) {
         this.client = client;
         this.group = group;
+        this.to = to;
         this.targets = targets;
     }
 
@@ -37,7 +39,7 @@ public final class Seek {
         if (to instanceof Position.Offset) {
             offsets.checkRange(targets);
         }
-        return new Seek(client, group, targets);
+        return new Seek(client, group, to, targets);
     }
 
     public List<Step> steps() {
@@ -51,8 +53,25 @@ public final class Seek {
     /** Sets the offsets. Fails if the group has members, which would overwrite them. */
     public void apply() {
         if (!group.members().isEmpty()) {
-            throw ClientException.fatal("group " + group.id() + " has members; stop them first");
+            throw ClientException.fatal("group " + group.id() + " has members; stop them first, or add --live");
         }
+        commit();
+    }
+
+    /**
+     * Pauses the group, sets the offsets and resumes it, unless it was paused before.
+     *
+     * @return the seek as applied: the group and the ends of its partitions may have moved since the plan
+     */
+    public Seek applyLive(GroupPause.Wait wait) {
+        return new GroupPause(client, group.id()).during(wait, () -> {
+            Seek current = plan(client, new Groups(client).describe(group.id()), targets.keySet(), to);
+            current.commit();
+            return current;
+        });
+    }
+
+    private void commit() {
         client.retry(() -> {
             int coordinator = client.coordinator(group.id());
             if (group.type() == GroupType.SHARE) {

@@ -83,6 +83,13 @@ final class BrokerChecks {
                 : Stream.empty();
     }
 
+    static Stream<Finding> pausedGroups(ClusterState cluster) {
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.status().pausedGroups().stream())
+                .distinct()
+                .map(id -> new Finding(Kind.GROUP_PAUSED, "Group " + id + " is paused"));
+    }
+
     static Stream<Finding> memory(ClusterState cluster) {
         return cluster.memoryProblems().stream().map(problem -> {
             Kind full = problem.stored() ? Kind.COORDINATOR_FULL : Kind.MEMORY_FULL;

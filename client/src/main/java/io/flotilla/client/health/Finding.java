@@ -70,6 +70,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BACKUP_BEHIND(Severity.WARNING, "Look for a slow store or an open transaction; see `flotilla backup status`."),
         TRANSACTION_STUCK(
                 Severity.WARNING, "End it with `flotilla transaction abort`; see docs/develop/transactions.md."),
+        GROUP_PAUSED(Severity.INFO, "Its lag grows until you run `flotilla group resume`."),
         QUEUE_BLOCKED(
                 Severity.WARNING,
                 "Deliveries stop once dead letters hold all locks. Fix the topic or choose another; see docs/develop/queues.md."),

@@ -24,6 +24,7 @@ public record Health(List<Finding> findings) {
             DiskChecks::disks,
             DiskChecks::slowDisks,
             BrokerChecks::pausedCleanup,
+            BrokerChecks::pausedGroups,
             BrokerChecks::memory,
             BrokerChecks::stoppedReplicas,
             BrokerChecks::objectStore,

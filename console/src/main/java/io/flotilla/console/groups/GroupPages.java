@@ -56,6 +56,7 @@ public final class GroupPages {
         router.get("/group/delete", visit -> visit.page("groups/delete", find(visit)));
         router.post("/group/delete", GroupPages::delete);
         SeekForm.addTo(router);
+        PauseForm.addTo(router);
         DeadLettersPage.addTo(router);
     }
 

@@ -4,6 +4,7 @@ import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.Seek;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Attempt;
@@ -13,11 +14,15 @@ import io.flotilla.console.web.Positions;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Previews new offsets for a group, and then sets them. */
 public final class SeekForm {
+    /** A browser waits for the response. For slower members, the user pauses the group first. */
+    private static final GroupPause.Wait WAIT = new GroupPause.Wait(Duration.ofSeconds(20), what -> {});
+
     private SeekForm() {}
 
     /** The form for a group; {@code preview} is null until the user has asked for one. */
@@ -70,7 +75,11 @@ public final class SeekForm {
             throw Refusal.badInput("Choose where to seek to.");
         }
         Seek seek = plan(visit, group, Positions.position(visit, "to"));
-        seek.apply();
+        if (group.members().isEmpty()) {
+            seek.apply();
+        } else {
+            seek = seek.applyLive(WAIT);
+        }
         LagHistory.of(visit).forget(group.id());
         return visit.done(
                 Links.group(group.id()),

@@ -3,9 +3,11 @@ package io.flotilla.itests.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Browser;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.itests.harness.PollingMember;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.SaslBroker;
@@ -123,6 +125,26 @@ class ConsoleBrowserTest {
         clients.produce(partition, "a chain", "a rope");
         browser.awaitText("a rope");
         assertThat(browser.text()).doesNotContain("a chain");
+    }
+
+    @Test
+    @Tag("full")
+    void pausesSeeksAndResumesARunningGroup() throws Exception {
+        topicWithGroup("parcels", "shipping");
+        try (PollingMember member =
+                PollingMember.of(clients, "shipping", "parcels", Map.of("heartbeat.interval.ms", 100))) {
+            Await.until("it has joined", () -> !member.assignment().isEmpty());
+            browser.open(console + "/group?id=shipping");
+            browser.click("Pause");
+            browser.submit("Pause group");
+            browser.awaitText("The group is paused.");
+            browser.open(console + "/group/seek?id=shipping&to=offset&at=2");
+            browser.type("confirm", "shipping");
+            browser.submit("Seek live");
+            browser.click("Resume");
+            browser.submit("Resume group");
+            Await.untilAsserted(() -> assertThat(member.values()).containsExactly("parcels-2"));
+        }
     }
 
     @Test

@@ -39,6 +39,7 @@ import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeExpiredRequest;
+import io.flotilla.wire.message.DescribeGroupPauseRequest;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeMemoryRequest;
@@ -260,6 +261,7 @@ public enum ApiKey {
     DESCRIBE_SAVED_TOPIC(DescribeSavedTopicRequest.API),
     CHECK_RESTORE(CheckRestoreRequest.API),
     FINISH_RESTORE(FinishRestoreRequest.API),
+    DESCRIBE_GROUP_PAUSE(DescribeGroupPauseRequest.API),
     LIST_READERS(ListReadersRequest.API),
     DESCRIBE_EXPIRED(DescribeExpiredRequest.API);
 

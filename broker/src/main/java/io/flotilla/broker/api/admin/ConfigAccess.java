@@ -78,7 +78,7 @@ final class ConfigAccess {
                 configType == ConfigResource.BROKER ? BrokerProperties.all().get(name) : null;
         boolean harmless = configType == ConfigResource.BROKER_LOGGER
                 || (configType == ConfigResource.TOPIC && TopicProperties.all().containsKey(name))
-                || (configType == ConfigResource.GROUP && GroupKeys.all().containsKey(name))
+                || (configType == ConfigResource.GROUP && GroupKeys.find(name) != null)
                 || (configType == ConfigResource.CLIENT_METRICS && Subscription.property(name) != null)
                 || (broker != null
                         && broker.type() != ValueType.PASSWORD

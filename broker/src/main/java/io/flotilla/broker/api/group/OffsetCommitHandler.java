@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.group;
 
 import io.flotilla.broker.api.data.Partitions;
+import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.CommitCommand.OffsetToCommit;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -18,6 +19,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetCommitResponse;
+import io.flotilla.wire.message.RedriveGroups;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -83,12 +85,15 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
                 request.retentionTimeMs(),
                 context.apiVersion() >= GROUP_ID_NOT_FOUND_SINCE,
                 offsets);
+        boolean seeks = isSeek(context, command);
         // Offsets are kept in the order they came, so the metadata is looked at again afterwards. Whoever has read a
         // new topic has heard of its leader, who told this broker too, and before the offset was committed.
         return GroupCalls.reply(
                 coordinators
-                        .submit(request.groupId(), machine -> machine.calledBy(request.groupId(), context.principal())
-                                .commit(command))
+                        .submit(request.groupId(), machine -> {
+                            machine.calledBy(request.groupId(), context.principal());
+                            return seeks ? machine.seek(command, context.principal()) : machine.commit(command);
+                        })
                         .thenCompose(results -> caughtUp.get().handle((nothing, failure) -> results)),
                 results -> response(request, known, results, missing));
     }
@@ -108,6 +113,18 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
                         .map(topic -> topic(topic, partition -> told))
                         .toList())
                 .build();
+    }
+
+    /** Consumers that assign their own partitions send the same request all the time, so only the client id tells an operator's tool. */
+    private boolean isSeek(RequestContext context, CommitCommand command) {
+        if (command.generation() >= 0 || RedriveGroups.includes(command.groupId())) {
+            return false;
+        }
+        String client = String.valueOf(context.clientId());
+        return client.startsWith("flotilla")
+                || client.startsWith("adminclient")
+                || PauseSetting.of(metadata.image().groupConfigs(command.groupId()))
+                        .indefinite();
     }
 
     private static boolean exists(TopicInfo topic, OffsetCommitRequest.Partition partition) {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.sharegroup;
 
+import io.flotilla.broker.group.SeekLog;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
@@ -24,7 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** AlterShareGroupOffsets: sets the start offsets of a group without members, and creates a missing group if there is an offset to set. */
+/** AlterShareGroupOffsets: sets the start offsets of an empty or paused group, and creates a missing group if there is an offset to set. */
 public final class AlterShareGroupOffsetsHandler
         implements Handler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> {
     private static final UUID NO_TOPIC_ID = new UUID(0, 0);
@@ -73,11 +74,26 @@ public final class AlterShareGroupOffsetsHandler
         String groupId = request.groupId();
         CompletableFuture<?> altered = starts.isEmpty() && !groupId.isEmpty()
                 ? groups.read(groupId, share -> share.checkEmpty(groupId))
-                : groups.whileEmpty(context.principal(), groupId, true, () -> offsets.reset(groupId, starts));
+                : groups.whileEmpty(context.principal(), groupId, true, () -> seek(context, groupId, starts));
         return altered.thenApply(done -> AlterShareGroupOffsetsResponse.builder()
                         .responses(results)
                         .build())
                 .exceptionally(ShareGroupCalls.refusal((error, message) -> error(context, request, error, message)));
+    }
+
+    private CompletableFuture<?> seek(RequestContext context, String groupId, Map<PartitionId, Long> starts) {
+        return offsets.list(groupId).thenCompose(before -> {
+            SeekLog log = new SeekLog(groupId, context.principal());
+            starts.forEach((id, offset) -> {
+                TopicInfo topic = metadata.image().topic(id.topicId());
+                ShareOffsets.Position old = before.get(id);
+                if (topic != null) {
+                    log.add(topic.name(), id.partition(), old == null ? -1 : old.startOffset(), offset);
+                }
+            });
+            log.write();
+            return offsets.reset(groupId, starts);
+        });
     }
 
     private static Partition validate(@Nullable TopicInfo topic, AlterShareGroupOffsetsRequest.Partition partition) {

@@ -153,10 +153,23 @@ public final class GroupKeys {
     /** Follows the type of group in the name of a key that is internal in Kafka: it can be set, but DescribeConfigs does not list it. */
     public static final String ASSIGNOR_OFFLOAD = ".assignor.offload.enable";
 
-    private static final List<GroupKey<Boolean>> INTERNAL = Stream.of("consumer", "share", "streams")
-            .map(type -> plain(Property.bool(type + ASSIGNOR_OFFLOAD)
-                    .byDefault("true")
-                    .doc("Accepted, without effect: large groups are always assigned in the background.")))
+    public static final GroupKey<Boolean> PAUSED =
+            plain(Property.bool("paused").byDefault("false").doc("Whether the group's members get no records."));
+    public static final GroupKey<Long> PAUSED_UNTIL_MS = plain(Property.longInteger("paused.until.ms")
+            .range(0, Long.MAX_VALUE)
+            .byDefault("0")
+            .doc("Pauses the group until this time, in milliseconds since the epoch."));
+
+    /** DescribeConfigs does not list these, so tools that reconcile or copy settings leave a pause alone. */
+    private static final List<GroupKey<?>> INTERNAL = Stream.<GroupKey<?>>concat(
+                    Stream.of(PAUSED, PAUSED_UNTIL_MS),
+                    Stream.of("consumer", "share", "streams")
+                            .map(
+                                    type -> plain(
+                                            Property.bool(type + ASSIGNOR_OFFLOAD)
+                                                    .byDefault("true")
+                                                    .doc(
+                                                            "Accepted, without effect: large groups are always assigned in the background."))))
             .toList();
 
     private static final SortedMap<String, GroupKey<?>> BY_NAME = byName();

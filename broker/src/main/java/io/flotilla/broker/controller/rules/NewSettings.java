@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.ImplicitSettings;
+import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BalanceProperties;
@@ -69,6 +70,7 @@ public final class NewSettings {
     private static final Set<String> SINCE_FORMAT_6 = Stream.of(
                     IcebergTopic.SINCE_FORMAT_6.stream().map(Property::name),
                     RetentionHold.NAMES.stream(),
+                    PauseSetting.NAMES.stream(),
                     Stream.of(ImplicitSettings.NAME, LogProperties.TOPIC_RULES.name()),
                     UnlistedTopicProperties.OF_KAFKA_3.stream().map(TopicProperty::name))
             .flatMap(names -> names)

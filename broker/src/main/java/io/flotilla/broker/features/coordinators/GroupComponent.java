@@ -3,6 +3,7 @@ package io.flotilla.broker.features.coordinators;
 import io.flotilla.broker.api.group.ConsumerGroupDescribeHandler;
 import io.flotilla.broker.api.group.ConsumerGroupHeartbeatHandler;
 import io.flotilla.broker.api.group.DeleteGroupsHandler;
+import io.flotilla.broker.api.group.DescribeGroupPauseHandler;
 import io.flotilla.broker.api.group.DescribeGroupsHandler;
 import io.flotilla.broker.api.group.HeartbeatHandler;
 import io.flotilla.broker.api.group.JoinGroupHandler;
@@ -144,6 +145,7 @@ public final class GroupComponent implements Component {
                 new ListGroupsHandler(groups),
                 new ListIdleGroupsHandler(groups, parts.environment().clock()),
                 new DescribeGroupsHandler(groups),
+                parts.upToDate(new DescribeGroupPauseHandler(groups)),
                 new DeleteGroupsHandler(groups));
     }
 

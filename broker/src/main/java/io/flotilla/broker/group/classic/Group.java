@@ -38,6 +38,9 @@ public final class Group {
     public String protocol;
     /** Member id of the leader; null when there are no members. */
     public String leader;
+
+    /** A pause emptied the latest assignments. Stored, so that the next coordinator rebalances when the pause ends. */
+    boolean paused;
     /** In the rebalance that began with an empty group: more members may be on their way. */
     boolean inInitialDelay;
     /** A member was added during the initial delay since it was last looked at. */

@@ -34,6 +34,9 @@ public final class GroupRecords {
     /** The newest that is not flexible, as Kafka writes it. */
     private static final short GROUP_VERSION = 3;
 
+    /** The first with tagged fields. */
+    private static final short PAUSED_GROUP_VERSION = 4;
+
     private static final short KEY_VERSION = 0;
 
     private GroupRecords() {}
@@ -61,8 +64,10 @@ public final class GroupRecords {
                 .leader(group.leader)
                 .currentStateTimestamp(stateTimestamp)
                 .members(members)
+                .paused(group.paused)
                 .build();
-        return new MachineRecord(groupKey(group.id), encode(GROUP_VERSION, value, GROUP_VERSION));
+        short version = group.paused ? PAUSED_GROUP_VERSION : GROUP_VERSION;
+        return new MachineRecord(groupKey(group.id), encode(version, value, version));
     }
 
     public static MachineRecord groupTombstone(String groupId) {
@@ -122,6 +127,7 @@ public final class GroupRecords {
             group.add(member);
         }
         group.leader = value.leader();
+        group.paused = value.paused();
         group.enter(value.members().isEmpty() ? GroupState.EMPTY : GroupState.STABLE, value.currentStateTimestamp());
         return group;
     }

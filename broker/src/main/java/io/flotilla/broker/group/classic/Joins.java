@@ -202,7 +202,9 @@ public final class Joins {
         rebalances.dismiss(old, ErrorCode.FENCED_INSTANCE_ID, effects);
         rebalances.sessions().end(group, old.id);
         group.replace(old, next);
-        boolean undisturbed = group.state() == STABLE && group.protocol.equals(group.electProtocol());
+        boolean undisturbed = group.state() == STABLE
+                && group.paused == rebalances.shouldPause(group)
+                && group.protocol.equals(group.electProtocol());
         if (undisturbed && rebalances.record(group, STABLE, effects)) {
             rebalances.sessions().touch(group, next);
             return effects.answer(takeOver(group, next, formerLeader, command.canSkipAssignment()));

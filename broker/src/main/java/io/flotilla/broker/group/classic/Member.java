@@ -32,6 +32,9 @@ public final class Member {
     boolean isRemembered;
     /** Whether its first join is still unanswered: it does not know its id and cannot send heartbeats. */
     boolean isNew;
+
+    /** It has shown that it holds no partitions. Only true while {@link Group#paused}. */
+    boolean confirmedPause;
     /** Waiting for the rebalance to complete; null when not. */
     public Held<JoinResult> joining;
     /** Waiting for the leader's assignment; null when not. */

@@ -62,7 +62,9 @@ public final class Membership {
         if (error != ErrorCode.NONE) {
             return error;
         }
-        rebalances.sessions().touch(group, group.member(identity.memberId()));
+        Member member = group.member(identity.memberId());
+        rebalances.sessions().touch(group, member);
+        rebalances.followPause(group, member);
         return group.state() == GroupState.PREPARING_REBALANCE ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
     }
 

@@ -13,6 +13,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,14 +33,21 @@ public final class Rebalances {
     private final Timers timers;
     private final IntSupplier maxBatchBytes;
     private final Sessions sessions;
+    private final Predicate<String> isPaused;
 
     public Rebalances(
-            Map<String, Group> groups, GroupSettings settings, Clock clock, Timers timers, IntSupplier maxBatchBytes) {
+            Map<String, Group> groups,
+            GroupSettings settings,
+            Clock clock,
+            Timers timers,
+            IntSupplier maxBatchBytes,
+            Predicate<String> isPaused) {
         this.groups = groups;
         this.settings = settings;
         this.clock = clock;
         this.timers = timers;
         this.maxBatchBytes = maxBatchBytes;
+        this.isPaused = isPaused;
         this.sessions = new Sessions(timers, this::sessionEnded);
     }
 
@@ -114,10 +122,36 @@ public final class Rebalances {
         stopAwaitingSyncs(group);
     }
 
+    /** Starts, confirms or ends a pause when a member sends a heartbeat. */
+    void followPause(Group group, Member member) {
+        if (group.state() != STABLE) {
+            return;
+        }
+        // No member of a stable group waits for a response, so these rebalances begin without effects.
+        if (group.paused != shouldPause(group)) {
+            begin(group, group.paused ? "resumed" : "paused", new Effects());
+        } else if (group.paused && !group.unsynced.contains(member.id)) {
+            member.confirmedPause = ClassicPause.hasRevoked(group, member.id);
+            if (!member.confirmedPause) {
+                begin(group, "paused, but member " + member.id + " still claims partitions", new Effects());
+            }
+        }
+    }
+
+    boolean shouldPause(Group group) {
+        return isPaused.test(group.id) && ClassicPause.isPossible(group);
+    }
+
     /** The leader has assigned: the group is stable once its new generation is in the log. */
     void assigned(Group group, Map<String, byte[]> assignments, Effects effects) {
+        group.paused = shouldPause(group);
         for (Member member : group.members()) {
-            group.assign(member, assignments.getOrDefault(member.id, Member.NO_ASSIGNMENT));
+            member.confirmedPause &= group.paused;
+            group.assign(
+                    member,
+                    group.paused
+                            ? ClassicPause.EMPTY_ASSIGNMENT
+                            : assignments.getOrDefault(member.id, Member.NO_ASSIGNMENT));
         }
         if (!record(group, STABLE, effects)) {
             cancelSyncs(group, ErrorCode.UNKNOWN_SERVER_ERROR, effects);
@@ -227,6 +261,7 @@ public final class Rebalances {
     private void becomeEmpty(Group group, Effects effects) {
         group.generation++;
         group.protocol = null;
+        group.paused = false;
         LOG.info("group {}: empty since generation {}", group.id, group.generation);
         record(group, EMPTY, effects);
     }

@@ -165,6 +165,24 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
     }
 
     @Override
+    public boolean canPause() {
+        return true;
+    }
+
+    @Override
+    public List<String> busyMembers(String groupId) {
+        Roster<ConsumerState, ConsumerMember, PartitionId> group = group(groupId);
+        return group.members().keySet().stream()
+                .filter(id -> isBusy(group.progress(id)))
+                .toList();
+    }
+
+    /** A static member that is away keeps its partitions, but will start from the committed offsets. */
+    private static boolean isBusy(Progress<PartitionId> progress) {
+        return progress.epoch() != StaticMembers.AWAY && !progress.held().isEmpty();
+    }
+
+    @Override
     public ErrorCode checkCommit(CommitCommand command, boolean transactional) {
         Roster<ConsumerState, ConsumerMember, PartitionId> group = group(command.groupId());
         ConsumerMember member = group.members().get(command.member().memberId());
@@ -175,6 +193,9 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
             return ErrorCode.UNSUPPORTED_VERSION; // Before version 9 the client would not know STALE_MEMBER_EPOCH.
         }
         Progress<PartitionId> progress = group.progress(command.member().memberId());
+        if (context.isPaused(group.id()) && !isBusy(progress)) {
+            return staleEpoch(member); // A late commit would overwrite a seek.
+        }
         int epoch = command.generation();
         boolean accepted = epoch == progress.epoch()
                 || (epoch < progress.epoch()

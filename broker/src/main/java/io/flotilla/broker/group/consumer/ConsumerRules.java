@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
 
 /** How consumer groups assign: each partition of a subscribed topic has one owner. */
 final class ConsumerRules implements GroupRules<ConsumerState, ConsumerMember, PartitionId> {
+    /** Stored in place of the topics' hash, so the group epoch rises when a pause starts or ends, even across a failover. */
+    private static final long PAUSED_HASH = Long.MIN_VALUE;
+
     private final ConsumerSettings settings;
 
     ConsumerRules(ConsumerSettings settings) {
@@ -48,6 +52,11 @@ final class ConsumerRules implements GroupRules<ConsumerState, ConsumerMember, P
         Set<String> topics = group.state().topicsOf(group.members().values());
         return new ConsumerState(
                 TopicPartitions.hash(topics, image), group.state().matches());
+    }
+
+    @Override
+    public Optional<ConsumerState> pausedState(ConsumerState state) {
+        return Optional.of(new ConsumerState(PAUSED_HASH, state.matches()));
     }
 
     @Override

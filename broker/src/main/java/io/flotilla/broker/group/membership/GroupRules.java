@@ -17,6 +17,14 @@ public interface GroupRules<G, M, T extends Comparable<T>> {
      */
     G refresh(Roster<G, M, T> group, MetadataImage image);
 
+    /**
+     * Returns the state that stands in for {@link #refresh} during a pause, and differs from all its results. Empty if a pause leaves this
+     * type's assignments alone.
+     */
+    default Optional<G> pausedState(G state) {
+        return Optional.empty();
+    }
+
     /** Returns whether this change of a member calls for a new target assignment. */
     boolean affectsAssignment(M before, M after);
 

@@ -6,6 +6,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -59,25 +60,32 @@ final class Targets<G, M, T extends Comparable<T>> {
         if (delayMs > 0) {
             plan.delayedUntil = context.clock().millis() + delayMs;
         }
-        raiseEpoch(change, plan, image);
+        Optional<G> paused =
+                context.isPaused(groupId) ? rules.pausedState(change.group().state()) : Optional.empty();
+        G state = paused.isPresent() ? paused.get() : currentState(change, plan, image);
+        if (change.isAssignmentOutdated() || !state.equals(change.group().state())) {
+            change.putEpoch(change.group().epoch() + 1, state);
+        }
         if (change.group().epoch() > change.group().targetEpoch()) {
-            assign(change, plan, image);
+            if (paused.isPresent()) {
+                install(change, change.group().epoch(), Map.of());
+            } else {
+                assign(change, plan, image);
+            }
         }
         int epoch = change.group().epoch();
         change.onFinish(() -> {
-            plan.checkedImage = image.offset();
+            // A lease ends without a new image.
+            plan.checkedImage = paused.isPresent() ? Long.MIN_VALUE : image.offset();
             plan.checkedEpoch = epoch;
             plans.put(groupId, plan);
         });
     }
 
-    private void raiseEpoch(Change<G, M, T> change, Plan plan, MetadataImage image) {
+    private G currentState(Change<G, M, T> change, Plan plan, MetadataImage image) {
         Roster<G, M, T> group = change.group();
         boolean checked = plan.checkedImage == image.offset() && plan.checkedEpoch == group.epoch();
-        G state = checked && !change.hasWrites() ? group.state() : rules.refresh(group, image);
-        if (change.isAssignmentOutdated() || !state.equals(group.state())) {
-            change.putEpoch(group.epoch() + 1, state);
-        }
+        return checked && !change.hasWrites() ? group.state() : rules.refresh(group, image);
     }
 
     private void assign(Change<G, M, T> change, Plan plan, MetadataImage image) {

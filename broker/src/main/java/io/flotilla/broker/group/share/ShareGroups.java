@@ -41,7 +41,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
 
     private final GroupContext context;
     private final Function<String, CompletableFuture<?>> deleteState;
-    /** Groups whose state an administrator is changing. They have no members, and admit none meanwhile. */
+    /** Groups whose state an administrator is changing. They refuse heartbeats meanwhile. */
     private final Set<String> locked = new HashSet<>();
 
     /** Creates the type's part of a machine; {@code deleteState} deletes the state of a group's share partitions. */
@@ -146,7 +146,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
     /**
      * Changes the state of a group's share partitions while the group has no members, and answers with the result.
      *
-     * @param create whether a missing group is created
+     * @param create whether this is a seek, which creates a missing group and allows members in a paused one
      * @param work fails with a {@link CoordinatorException}
      */
     public Outcome<ErrorCode> whileEmpty(String groupId, boolean create, Supplier<CompletableFuture<?>> work) {
@@ -189,7 +189,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
 
     private Change<Long, ShareMember, PartitionId> openEmpty(String groupId, boolean create) {
         Change<Long, ShareMember, PartitionId> change = openWithinLimit(groupId, create);
-        if (!change.group().members().isEmpty()) {
+        if (!change.group().members().isEmpty() && !(create && context.isPaused(groupId))) {
             throw new CoordinatorException(
                     ErrorCode.NON_EMPTY_GROUP, "The share group has members. Stop its consumers first.");
         }
@@ -222,6 +222,12 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
     @Override
     public String state(String groupId) {
         return hasMembers(groupId) ? "Stable" : "Empty";
+    }
+
+    /** Members keep their assignments, so that they can acknowledge. The partitions' leaders stop delivering. */
+    @Override
+    public boolean canPause() {
+        return true;
     }
 
     @Override

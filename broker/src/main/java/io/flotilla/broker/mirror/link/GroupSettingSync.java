@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicNames;
@@ -89,7 +90,7 @@ final class GroupSettingSync {
             }
         });
         current.forEach((name, value) -> {
-            if (!wanted.containsKey(name)) {
+            if (!wanted.containsKey(name) && !PauseSetting.NAMES.contains(name)) {
                 Config reset = new Config(name, DELETE, null);
                 if (value.equals(before.get(name))) {
                     changes.add(reset);

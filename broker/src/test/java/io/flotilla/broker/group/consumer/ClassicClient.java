@@ -27,6 +27,8 @@ final class ClassicClient {
     private final ConsumerBed bed;
     private final String instanceId;
     String topic = "t";
+    String protocolType = "consumer";
+    String protocol = "range";
     String id = "";
     int generation;
     List<Integer> owned = List.of();
@@ -44,9 +46,9 @@ final class ClassicClient {
                 .topics(List.of(topic))
                 .ownedPartitions(List.of(new ConsumerProtocolSubscription.TopicPartition(topic, owned)))
                 .build();
-        List<Protocol> protocols = List.of(new Protocol("range", bytes(subscription)));
+        List<Protocol> protocols = List.of(new Protocol(protocol, bytes(subscription)));
         JoinCommand command = new JoinCommand(
-                GROUP, identity(), "old", "/127.0.0.1", 30_000, 10_000, "consumer", protocols, false, true, null);
+                GROUP, identity(), "old", "/127.0.0.1", 30_000, 10_000, protocolType, protocols, false, true, null);
         return bed.submit(machine -> machine.join(command))
                 .exceptionally(failure -> JoinResult.failed(id, CoordinatorException.errorOf(failure)));
     }

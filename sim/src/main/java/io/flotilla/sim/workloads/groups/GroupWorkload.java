@@ -56,6 +56,7 @@ public final class GroupWorkload implements Workload {
     private final List<Member> members = new ArrayList<>();
     private final Map<Partition, Long> progress = new TreeMap<>();
     private final Oracle oracle;
+    private final GroupPauser pauser;
 
     /** @param clients makes the client of a member with this name */
     public GroupWorkload(
@@ -80,6 +81,7 @@ public final class GroupWorkload implements Workload {
         SimClient second = clients.apply(group + 2);
         Ownership ownership = new Ownership(first.world(), protocols == Protocols.CONSUMER);
         Shared shared = new Shared(group, topics, partitions, progress, ownership, history, oracle, brokers);
+        pauser = new GroupPauser(clients.apply(group + "-pauser"), shared);
         members.add(
                 protocols == Protocols.CONSUMER
                         ? new ReconcilingMember(first, shared)
@@ -93,11 +95,13 @@ public final class GroupWorkload implements Workload {
     @Override
     public void start() {
         members.forEach(Member::start);
+        pauser.start();
     }
 
     @Override
     public void conclude() {
         members.forEach(Member::settle);
+        pauser.conclude();
     }
 
     @Override

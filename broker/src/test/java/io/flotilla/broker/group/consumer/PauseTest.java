@@ -1,0 +1,148 @@
+package io.flotilla.broker.group.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.group.CommitCommand;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a coordinator does with a paused group, in virtual time. */
+final class PauseTest {
+    private final ConsumerBed bed = new ConsumerBed();
+    private final ClassicClient classic = new ClassicClient(bed, null);
+    private final ConsumerBed.Client modern = bed.client("a");
+
+    @Test
+    void anEagerMemberCommitsUntilItRejoinsAndThenNotBeforeItsNextAssignment() {
+        classic.rejoin(false);
+        pause(true);
+        assertThat(classic.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        assertThat(classicCommit()).isEqualTo(ErrorCode.NONE);
+        classic.rejoin(false);
+        assertThat(classic.owned).isEmpty();
+        assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(classic.heartbeat()).isEqualTo(ErrorCode.NONE);
+        assertThat(seek()).isEqualTo(ErrorCode.NONE);
+        assertThat(classicCommit()).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+
+        pause(false);
+        bed.failOver();
+        assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(classic.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        assertThat(classicCommit()).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        classic.rejoin(false);
+        assertThat(classic.owned).hasSize(4);
+        assertThat(classicCommit()).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aSeekWaitsForTheSecondJoinOfACooperativeMember() {
+        classic.rejoin(true);
+        pause(true);
+        classic.rejoin(true);
+        bed.failOver();
+        assertThat(classic.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(classicCommit()).isEqualTo(ErrorCode.NONE);
+        classic.rejoin(true);
+        assertThat(classic.heartbeat()).isEqualTo(ErrorCode.NONE);
+        assertThat(seek()).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aSeekWaitsForTheRevocationInTheConsumerProtocol() {
+        bed.settle(modern);
+        pause(true);
+        modern.beat();
+        assertThat(modern.owned).isEmpty();
+        assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(bed.commit(modern.id, modern.epoch, 0)).isEqualTo(ErrorCode.NONE);
+        modern.beat();
+        assertThat(seek()).isEqualTo(ErrorCode.NONE);
+        assertThat(bed.commit(modern.id, modern.epoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        pause(false);
+        bed.failOver();
+        bed.settle(modern);
+        assertThat(modern.owned).hasSize(4);
+    }
+
+    @Test
+    void aStaticMemberThatIsAwayDelaysNoSeekAndReturnsToNoPartitions() {
+        ConsumerBed.Client first = bed.staticClient("a", "one");
+        bed.settle(first);
+        first.leave(-2);
+        pause(true);
+        assertThat(seek()).isEqualTo(ErrorCode.NONE);
+        ConsumerBed.Client second = bed.staticClient("b", "one");
+        assertThat(second.beat()).isEqualTo(ErrorCode.NONE);
+        assertThat(second.owned).isEmpty();
+    }
+
+    @Test
+    void aRestartedStaticClassicMemberInheritsNoPartitions() {
+        new ClassicClient(bed, "one").rejoin(false);
+        pause(true);
+        ClassicClient restarted = new ClassicClient(bed, "one");
+        assertThat(restarted.rejoin(false)).isEqualTo(ErrorCode.NONE);
+        assertThat(restarted.owned).isEmpty();
+    }
+
+    @Test
+    void aTransactionThatNamesNoMemberCannotOverwriteASeek() {
+        pause(true);
+        bed.settle(modern);
+        CommitCommand late = bed.commitCommand("", -1, 0);
+        assertThat(bed.ask(machine -> machine.commitInTransaction(late)).get(0))
+                .isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+    }
+
+    @Test
+    void theLeaseOfAnInterruptedSeekEndsByItself() {
+        bed.metadata.configureGroup(ConsumerBed.GROUP, "paused.until.ms", Long.toString(bed.loop.millis() + 10_000));
+        bed.settle(modern);
+        assertThat(modern.owned).isEmpty();
+        bed.loop.advance(10_000);
+        bed.settle(modern);
+        assertThat(modern.owned).hasSize(4);
+    }
+
+    @Test
+    void offsetsDoNotExpireDuringAPause() {
+        seek();
+        pause(true);
+        bed.loop.advance(TimeUnit.DAYS.toMillis(8));
+        assertThat(bed.hasOffsets()).isTrue();
+        pause(false);
+        bed.loop.advance(TimeUnit.DAYS.toMillis(1));
+        assertThat(bed.hasOffsets()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"consumer, stream", "connect, sessioned"})
+    void streamsAndConnectKeepTheirAssignments(String type, String protocol) {
+        classic.protocolType = type;
+        classic.protocol = protocol;
+        pause(true);
+        classic.rejoin(false);
+        assertThat(classic.owned).hasSize(4);
+        assertThat(classic.heartbeat()).isEqualTo(ErrorCode.NONE);
+        assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(bed.ask(machine -> machine.describePause(ConsumerBed.GROUP)).obstacle())
+                .contains("Streams");
+    }
+
+    private void pause(boolean paused) {
+        bed.metadata.configureGroup(ConsumerBed.GROUP, "paused", Boolean.toString(paused));
+    }
+
+    private ErrorCode seek() {
+        return bed.commit("", -1, 0);
+    }
+
+    private ErrorCode classicCommit() {
+        return bed.commit(classic.id, classic.generation, 0);
+    }
+}

@@ -1,0 +1,212 @@
+package io.flotilla.client.groups;
+
+import io.flotilla.client.ClientException;
+import io.flotilla.client.Right.Operation;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.admin.Configs;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeGroupPauseRequest;
+import io.flotilla.wire.message.DescribeGroupPauseResponse;
+import io.flotilla.wire.message.DescribeQueueRequest;
+import io.flotilla.wire.message.DescribeQueueResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Pauses and resumes one group while its members keep running. Failures are {@link ClientException}s. For one thread. */
+@NullMarked
+public final class GroupPause {
+    private static final String PAUSED = "paused";
+    private static final String PAUSED_UNTIL = "paused.until.ms";
+    private static final long POLL_MS = 250;
+    private static final short FORMAT_VERSION = 6;
+
+    /** How long a group stays paused after its live seek was interrupted. */
+    private static final long LEASE_MS = 60_000;
+
+    private final KafkaClient client;
+    private final String id;
+
+    /**
+     * How to wait for the members.
+     *
+     * @param progress gets what the pause waits for, whenever that changes
+     */
+    public record Wait(Duration limit, Consumer<String> progress) {}
+
+    public GroupPause(KafkaClient client, String id) {
+        this.client = client;
+        this.id = id;
+    }
+
+    /** Returns a sentence about the pause; empty if the group is not paused, or its coordinator does not say. */
+    public Optional<String> describe() {
+        DescribeGroupPauseResponse status;
+        try {
+            status = ask();
+        } catch (ClientException e) {
+            return Optional.empty(); // Kafka and older releases do not know the request.
+        }
+        if (!status.paused()) {
+            return Optional.empty();
+        }
+        if (!status.obstacle().isEmpty()) {
+            return Optional.of("The group's pause has no effect: " + status.obstacle() + ".");
+        }
+        return Optional.of(awaitedByCoordinator(status)
+                .map(what -> "The group is pausing, and waits for " + what + ".")
+                .orElse(status.indefinite() ? "The group is paused." : "The group is paused for a live seek."));
+    }
+
+    /** Starts a pause that lasts until {@link #resume}. */
+    public void start() {
+        pausableStatus();
+        set(PAUSED, "true");
+    }
+
+    /** Ends the pause, also that of an interrupted seek. Returns whether there was one. The group need not exist. */
+    public boolean resume() {
+        boolean paused = client.retrying(this::ask).paused();
+        reset(PAUSED, PAUSED_UNTIL);
+        return paused;
+    }
+
+    /** Returns once no member reads. The pause stays in force if the time runs out. */
+    public void await(Wait wait) {
+        await(wait, status -> {}, "the pause stays in force until `flotilla group resume`");
+    }
+
+    private void await(Wait wait, Consumer<DescribeGroupPauseResponse> onPoll, String afterTimeout) {
+        long start = System.nanoTime();
+        Group group = new Groups(client).describe(id);
+        String reported = "";
+        while (true) {
+            DescribeGroupPauseResponse status = pausableStatus();
+            if (!status.paused()) {
+                throw ClientException.fatal("group " + id + " was resumed meanwhile");
+            }
+            onPoll.accept(status);
+            Optional<String> awaited =
+                    group.type() == GroupType.SHARE ? awaitedByLeaders(group) : awaitedByCoordinator(status);
+            if (awaited.isEmpty()) {
+                return;
+            }
+            if (System.nanoTime() - start > wait.limit().toNanos()) {
+                throw ClientException.fatal("group " + id + " still waits for " + awaited.get() + "; " + afterTimeout);
+            }
+            if (!reported.equals(awaited.get())) {
+                reported = awaited.get();
+                wait.progress().accept(reported);
+            }
+            KafkaClient.pause(POLL_MS);
+        }
+    }
+
+    /** Makes a change while no member reads. The pause is a lease, so it ends even if this process dies. */
+    <T> T during(Wait wait, Supplier<T> change) {
+        DescribeGroupPauseResponse before = pausableStatus();
+        try (Lease lease = new Lease()) {
+            lease.renew(before);
+            while (true) {
+                await(wait, lease::renew, "its offsets are unchanged");
+                try {
+                    return change.get();
+                } catch (ClientException e) {
+                    // A new member or a new coordinator needs another confirmation.
+                    if (e.error() != ErrorCode.UNKNOWN_MEMBER_ID
+                            || pausableStatus().nowMs() - before.nowMs()
+                                    > wait.limit().toMillis()) {
+                        throw e;
+                    }
+                }
+            }
+        }
+    }
+
+    private static Optional<String> awaitedByCoordinator(DescribeGroupPauseResponse status) {
+        List<String> busy = status.busyMembers();
+        if (busy.isEmpty()) {
+            return status.pendingOffsets() ? Optional.of("an open transaction with offsets") : Optional.empty();
+        }
+        return Optional.of("member " + busy.get(0) + (busy.size() > 1 ? " and " + (busy.size() - 1) + " more" : "")
+                + " to stop reading");
+    }
+
+    private Optional<String> awaitedByLeaders(Group group) {
+        // The request makes each leader learn of the pause before it counts.
+        client.retry(() -> client.metadata(group.topics(), false).topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> partition.leaderId())
+                .filter(leader -> leader >= 0)
+                .distinct()
+                .forEach(this::askBroker));
+        Map<TopicPartition, Long> counts = new HashMap<>();
+        client.retrying(() -> client.call(new DescribeQueueRequest(id), DescribeQueueResponse.class))
+                .partitions()
+                .forEach(each -> counts.put(new TopicPartition(each.topic(), each.partition()), each.inFlight()));
+        for (Group.Progress progress : group.partitions()) {
+            Long inFlight = counts.get(progress.partition());
+            if (inFlight == null ? progress.offset() != null : inFlight > 0) {
+                return Optional.of(
+                        (inFlight == null ? "the leader of " : "records in flight in ") + progress.partition());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private DescribeGroupPauseResponse pausableStatus() {
+        DescribeGroupPauseResponse status = client.retrying(this::ask);
+        if (!status.obstacle().isEmpty()) {
+            throw ClientException.fatal(
+                    "cannot pause group " + id + ": " + status.obstacle() + "; stop the application instead");
+        }
+        return status;
+    }
+
+    private DescribeGroupPauseResponse ask() {
+        DescribeGroupPauseResponse status = askBroker(client.coordinator(id));
+        client.check(status.errorCode(), "describing group " + id, null, Operation.DESCRIBE.onGroup(id));
+        return status;
+    }
+
+    private DescribeGroupPauseResponse askBroker(int broker) {
+        if (!client.connection(broker).supportsFormat(FORMAT_VERSION)) {
+            throw ClientException.fatal(
+                    "broker " + broker + " cannot pause groups; that needs a Flotilla release after 0.4.0");
+        }
+        return client.call(broker, new DescribeGroupPauseRequest(id), DescribeGroupPauseResponse.class);
+    }
+
+    private void set(String name, String value) {
+        new Configs(client).alter(Configs.Resource.GROUP, id, new Configs.Change(Map.of(name, value), List.of()));
+    }
+
+    private void reset(String... names) {
+        new Configs(client).alter(Configs.Resource.GROUP, id, new Configs.Change(Map.of(), List.of(names)));
+    }
+
+    /** Measures by the coordinator's clock. A group that an operator has paused needs no lease. */
+    private final class Lease implements AutoCloseable {
+        private long untilMs;
+
+        void renew(DescribeGroupPauseResponse status) {
+            if (!status.indefinite() && untilMs - status.nowMs() < LEASE_MS * 3 / 4) {
+                untilMs = status.nowMs() + LEASE_MS;
+                set(PAUSED_UNTIL, Long.toString(untilMs));
+            }
+        }
+
+        @Override
+        public void close() {
+            if (untilMs > 0) {
+                reset(PAUSED_UNTIL);
+            }
+        }
+    }
+}

@@ -1,0 +1,13 @@
+# Whether a group is paused, and what its pause still waits for. The broker first catches up with the cluster metadata,
+# also if it then answers NOT_COORDINATOR.
+api 32160 DescribeGroupPause versions 0 flexible 0+
+request
+  groupId        string
+response
+  errorCode      int16
+  nowMs          int64      # the coordinator's time, since the epoch
+  paused         bool       # by either setting
+  indefinite     bool       # the setting `paused`
+  obstacle       string     # why a pause cannot stop this group, as a clause; empty if it can
+  busyMembers    []string   # the ids of the members that may still read; empty for a share group
+  pendingOffsets bool       # an open transaction has committed offsets
