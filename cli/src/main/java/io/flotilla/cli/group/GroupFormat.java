@@ -7,6 +7,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.groups.ExpiredUnread;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.queues.Backlog;
 import io.flotilla.client.queues.DeadLetterCount;
@@ -15,23 +16,31 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Prints a group for people or for programs. */
 @NullMarked
 record GroupFormat(
-        Group group, List<BlockedQueue> blocked, Backlog backlog, DeadLetterCount dead, List<ExpiredUnread> expired) {
+        Group group,
+        List<BlockedQueue> blocked,
+        Backlog backlog,
+        DeadLetterCount dead,
+        List<ExpiredUnread> expired,
+        Optional<String> pause) {
     static GroupFormat of(KafkaClient client, Group group) {
         String id = group.id();
         List<ExpiredUnread> expired = ExpiredUnread.of(client, id);
+        Optional<String> pause = new GroupPause(client, id).describe();
         return group.type() == GroupType.SHARE
                 ? new GroupFormat(
                         group,
                         BlockedQueue.of(client, id),
                         Backlog.of(client, id),
                         DeadLetterCount.of(client, id, topic -> true),
-                        expired)
-                : new GroupFormat(group, List.of(), Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, expired);
+                        expired,
+                        pause)
+                : new GroupFormat(group, List.of(), Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, expired, pause);
     }
 
     void print(PrintWriter out, boolean members) {
@@ -39,6 +48,7 @@ record GroupFormat(
         out.printf(
                 "Group %s  state %s  members %d%s%n",
                 group.id(), group.state(), group.members().size(), type);
+        pause.ifPresent(out::println);
         Listing listing = members || !group.readsPartitions() ? members() : offsets();
         listing.print(out, false);
         if (!members && (backlog.isKnown() || dead.total() != null)) {
@@ -102,6 +112,7 @@ record GroupFormat(
         if (group.type() == GroupType.SHARE) {
             json.put("queue", Json.object("partitions", countsForJson().rows(), "notes", notes()));
         }
+        pause.ifPresent(status -> json.put("pause", status));
         return Json.of(json);
     }
 

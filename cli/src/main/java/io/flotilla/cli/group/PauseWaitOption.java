@@ -20,6 +20,6 @@ final class PauseWaitOption {
     GroupPause.Wait toWait(CommandSpec spec) {
         new Usage(spec).require(seconds > 0, "--wait must be 1 or more");
         return new GroupPause.Wait(
-                Duration.ofSeconds(seconds), what -> spec.commandLine().getErr().println("Waiting for " + what));
+                Duration.ofSeconds(seconds), spec.commandLine().getErr()::println);
     }
 }

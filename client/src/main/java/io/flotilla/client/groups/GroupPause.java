@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Pauses and resumes one group while its members keep running. Failures are {@link ClientException}s. For one thread. */
 @NullMarked
@@ -30,13 +31,15 @@ public final class GroupPause {
     /** How long a group stays paused after its live seek was interrupted. */
     private static final long LEASE_MS = 60_000;
 
+    private static final Duration REJOIN_GRACE = Duration.ofSeconds(30);
+
     private final KafkaClient client;
     private final String id;
 
     /**
      * How to wait for the members.
      *
-     * @param progress gets what the pause waits for, whenever that changes
+     * @param progress gets a line whenever the pause waits for something else
      */
     public record Wait(Duration limit, Consumer<String> progress) {}
 
@@ -86,14 +89,16 @@ public final class GroupPause {
         long start = System.nanoTime();
         Group group = new Groups(client).describe(id);
         String reported = "";
+        Dropouts dropouts = new Dropouts(group.members().size(), wait);
         while (true) {
             DescribeGroupPauseResponse status = pausableStatus();
             if (!status.paused()) {
                 throw ClientException.fatal("group " + id + " was resumed meanwhile");
             }
             onPoll.accept(status);
-            Optional<String> awaited =
-                    group.type() == GroupType.SHARE ? awaitedByLeaders(group) : awaitedByCoordinator(status);
+            Optional<String> awaited = group.type() == GroupType.SHARE
+                    ? awaitedByLeaders(group)
+                    : awaitedByCoordinator(status).or(dropouts::awaited);
             if (awaited.isEmpty()) {
                 return;
             }
@@ -102,7 +107,7 @@ public final class GroupPause {
             }
             if (!reported.equals(awaited.get())) {
                 reported = awaited.get();
-                wait.progress().accept(reported);
+                wait.progress().accept("Waiting for " + reported);
             }
             KafkaClient.pause(POLL_MS);
         }
@@ -191,6 +196,32 @@ public final class GroupPause {
         new Configs(client).alter(Configs.Resource.GROUP, id, new Configs.Change(Map.of(), List.of(names)));
     }
 
+    /** A member that loses its session confirms nothing, and reads on until it notices. kafkajs does so when its coordinator dies. */
+    private final class Dropouts {
+        private final int members;
+        private final Wait wait;
+        private @Nullable Long sinceNanos;
+
+        Dropouts(int members, Wait wait) {
+            this.members = members;
+            this.wait = wait;
+        }
+
+        Optional<String> awaited() {
+            if (new Groups(client).describe(id).members().size() >= members) {
+                return Optional.empty();
+            }
+            if (sinceNanos == null) {
+                sinceNanos = System.nanoTime();
+            }
+            if (System.nanoTime() - sinceNanos < REJOIN_GRACE.toNanos()) {
+                return Optional.of("a member that dropped out to rejoin");
+            }
+            wait.progress().accept("A member has not rejoined. If it still runs, it may read but cannot commit.");
+            return Optional.empty();
+        }
+    }
+
     /** Measures by the coordinator's clock. A group that an operator has paused needs no lease. */
     private final class Lease implements AutoCloseable {
         private long untilMs;
@@ -204,8 +235,12 @@ public final class GroupPause {
 
         @Override
         public void close() {
-            if (untilMs > 0) {
-                reset(PAUSED_UNTIL);
+            try {
+                if (untilMs > 0) {
+                    reset(PAUSED_UNTIL);
+                }
+            } catch (ClientException e) {
+                // The lease ends by itself, and this failure must not hide whether the offsets changed.
             }
         }
     }

@@ -42,7 +42,8 @@ class InternalRecordsTest {
         ByteBuf key = key(2, new GroupMetadataKey("billing")::write);
         GroupMetadataValue.Member member =
                 new GroupMetadataValue.Member("m-1", null, "app", "/127.0.0.1", 1, 2, new byte[] {1}, new byte[] {-1});
-        ByteBuf value = value(3, new GroupMetadataValue("consumer", 7, "range", "m-1", 0, List.of(member), false)::write);
+        ByteBuf value =
+                value(3, new GroupMetadataValue("consumer", 7, "range", "m-1", 0, List.of(member), false)::write);
 
         assertThat(json(GROUPS, key, null)).isEqualTo("{\"group\":\"billing\",\"type\":\"GroupMetadata\"}");
         assertThat(json(GROUPS, key, value))

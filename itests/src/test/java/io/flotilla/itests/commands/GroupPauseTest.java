@@ -40,6 +40,7 @@ final class GroupPauseTest {
             assertThat(cli.out("group pause pausing")).isEqualTo("Paused group pausing\n");
             cli.reading("bad\nc\n").out("produce pausing");
             cli.out("group seek pausing --to-offset 3");
+            assertThat(cli.out("group describe pausing")).contains("The group is paused.");
             assertThat(cli.run("cluster health").output()).contains("Group pausing is paused");
             assertThat(cli.out("group describe --settings pausing"))
                     .as("what apply and mirrors see")
