@@ -14,6 +14,7 @@
     @if(group.lacksEnds())
       <p class="notice warn"><strong>The lag is incomplete.</strong> No leader answered for the partitions marked below.</p>
     @endif
+    @for(var loss : model.expired())<p class="notice warn">${loss.note()}</p>@endfor
     <dl class="stats">
       <div><dt>Lag</dt><dd>${GroupPages.lag(group)}</dd></div>
       <div><dt>Trend</dt><dd>${trend.isKnown() ? trend.words() : trend.samples().isEmpty() ? "–" : "Measuring…"}</dd></div>

@@ -127,6 +127,18 @@ class RetentionHoldTest {
                 .containsKey("flotilla_group_expired_age_seconds{group=\"g\",topic=\"t\"}");
     }
 
+    @Test
+    void aHoldersOffsetExpiresOnlyAfterTheHold() {
+        start();
+        commit("g", 2);
+        expireAllUnlessHeldBy("g");
+        cluster.world.runFor(70);
+        assertThat(producer.fetchOffset(false).committedOffset()).isEqualTo(2);
+        expireAllUnlessHeldBy("other");
+        cluster.run(6_000);
+        assertThat(producer.fetchOffset(false).committedOffset()).isEqualTo(-1);
+    }
+
     private void loseTheCoordinator() {
         start();
         HoldOracle oracle = new HoldOracle(cluster.world, PARTITION.toString(), List.of("g"));

@@ -98,7 +98,8 @@ public final class GroupMachine implements CoordinatorMachine {
         this.joins = new Joins(groups, settings, clock, random, rebalances, account);
         this.membership = new Membership(groups, rebalances);
         this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, plugins.metadata());
-        this.offsets = new Offsets(groups, ids, settings, clock, rebalances, pending, copied, pauses);
+        this.offsets =
+                new Offsets(groups, ids, settings, clock, rebalances, pending, copied, pauses, plugins.metadata());
         this.retention = new Retention(groups, ids, offsets, settings, timers, maxBatchBytes);
 
         plugins.types().forEach(type -> ids.add(type.apply(context)));

@@ -1,5 +1,6 @@
 package io.flotilla.broker.group;
 
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
@@ -17,6 +18,8 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetCommitKey;
@@ -30,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** The offsets that groups commit: kept, found, deleted, forgotten with time. */
 final class Offsets {
@@ -41,6 +45,7 @@ final class Offsets {
     private final PendingOffsets pending;
     private final CopiedOffsets copied;
     private final Pauses pauses;
+    private final Supplier<MetadataImage> images;
 
     Offsets(
             Map<String, Group> groups,
@@ -50,7 +55,8 @@ final class Offsets {
             Rebalances rebalances,
             PendingOffsets pending,
             CopiedOffsets copied,
-            Pauses pauses) {
+            Pauses pauses,
+            Supplier<MetadataImage> images) {
         this.groups = groups;
         this.ids = ids;
         this.settings = settings;
@@ -59,6 +65,7 @@ final class Offsets {
         this.pending = pending;
         this.copied = copied;
         this.pauses = pauses;
+        this.images = images;
     }
 
     /** One error code for each offset, in order. */
@@ -317,7 +324,7 @@ final class Offsets {
     private List<MachineRecord> forgetExpired(Group group, Set<String> subscribed, long emptySince) {
         List<MachineRecord> records = new ArrayList<>();
         group.offsets.topics().forEach((topic, partitions) -> {
-            if (!subscribed.contains(topic)) {
+            if (!subscribed.contains(topic) && !holdsRetention(group, topic)) {
                 partitions.forEach((partition, offset) -> {
                     if (isExpired(offset, emptySince)
                             && !copied.isKept(offset)
@@ -328,6 +335,12 @@ final class Offsets {
             }
         });
         return records;
+    }
+
+    /** Without its offsets, a holder could restart at the topic's end and skip the records that were kept for it. */
+    private boolean holdsRetention(Group group, String topicName) {
+        TopicInfo topic = images.get().topic(topicName);
+        return topic != null && RetentionHold.of(topic.configs()).groups().contains(group.id);
     }
 
     private boolean isExpired(CommittedOffset offset, long emptySince) {

@@ -3,6 +3,7 @@ package io.flotilla.console.groups;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
+import io.flotilla.client.groups.ExpiredUnread;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
@@ -43,7 +44,8 @@ public final class GroupPages {
     }
 
     /** One group with its recent lag, and what the records of a share group are doing. */
-    public record Details(Group group, Trend trend, Backlog backlog, DeadLetterCount dead) {}
+    public record Details(
+            Group group, Trend trend, Backlog backlog, DeadLetterCount dead, List<ExpiredUnread> expired) {}
 
     /** One group with its processors, of which only a streams group has any. */
     public record Topology(Group group, ProcessorGraph graph) {}
@@ -111,9 +113,11 @@ public final class GroupPages {
     private static Details details(Visit visit) {
         Group group = find(visit);
         Trend trend = LagHistory.observe(visit, group);
+        List<ExpiredUnread> expired = ExpiredUnread.of(visit.client(), group.id());
         return group.type() == GroupType.SHARE
-                ? new Details(group, trend, Backlog.of(visit.client(), group.id()), deadLetters(visit, group.id()))
-                : new Details(group, trend, Backlog.UNKNOWN, DeadLetterCount.UNKNOWN);
+                ? new Details(
+                        group, trend, Backlog.of(visit.client(), group.id()), deadLetters(visit, group.id()), expired)
+                : new Details(group, trend, Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, expired);
     }
 
     private static DeadLetterCount deadLetters(Visit visit, String id) {
