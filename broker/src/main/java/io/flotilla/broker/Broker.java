@@ -49,6 +49,7 @@ import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.lag.ExpiredRecords;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.BalanceState;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -404,6 +405,11 @@ public final class Broker {
     /** The clock by which this broker stamps and expires state. */
     public Clock clock() {
         return environment.clock();
+    }
+
+    /** For a console in this process, which shares the heap. */
+    public MemoryPlan memory() {
+        return parts.memory();
     }
 
     public Fitness fitness() {

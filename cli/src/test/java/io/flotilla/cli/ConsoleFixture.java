@@ -84,6 +84,7 @@ final class ConsoleFixture implements AutoCloseable {
         all.putAll(more);
         Console console = Console.start(
                 ConsoleSettings.of(BrokerConfig.of(all)).orElseThrow(),
+                broker.memory(),
                 (browser, user) -> new BrowserRelay(broker, browser, user));
         consoles.add(console);
         return console.port();

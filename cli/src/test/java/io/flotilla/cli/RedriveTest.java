@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.queues.DeadLetterQueue;
@@ -363,7 +365,14 @@ class RedriveTest {
         assertThat(visitor.submit(page, "confirm=wrong").statusCode()).isEqualTo(400);
         assertThat(jobsFrom(1)).isEmpty();
 
+        MemoryPool memory = fixture.broker().memory().pool(Pool.REDRIVES);
+        memory.setLimit(Redrive.HEAP_BYTES - 1);
+        assertThat(visitor.submit(page, "confirm=" + name).body()).contains("memory pool redrives is full");
+        assertThat(jobsFrom(1)).isEmpty();
+        memory.setLimit(null);
+
         visitor.submit(page, "confirm=" + name);
+        assertThat(memory.usedBytes()).isZero();
         assertThat(jobsFrom(1)).containsExactly("<b>");
         assertThat(visitor.get(page).body()).contains("No dead letters");
         assertThat(visitor.get("/group?id=" + name).body()).contains("<dt>Ready</dt><dd>", "<dt>Dead</dt><dd>0</dd>");

@@ -7,6 +7,8 @@ import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.http.server.HttpServer;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.http.server.ServerOptions;
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.net.tls.ListenerTls;
 import io.flotilla.client.connection.ClientProfile;
 import io.flotilla.client.connection.ClientSecurity;
@@ -20,6 +22,7 @@ import io.flotilla.console.brokers.BrokerActions;
 import io.flotilla.console.brokers.BrokerPages;
 import io.flotilla.console.brokers.BrokerSettingsPages;
 import io.flotilla.console.clients.ClientPages;
+import io.flotilla.console.groups.DeadLettersPage;
 import io.flotilla.console.groups.GroupPages;
 import io.flotilla.console.mirrors.MirrorsPage;
 import io.flotilla.console.moves.MovePages;
@@ -76,11 +79,12 @@ public final class Console implements AutoCloseable {
 
     /** Returns the path of every page, in which {@code {name}} stands for one segment. */
     public static List<String> pages() {
-        return routes(RegistryAccess.own(null, null)).pages();
+        return routes(RegistryAccess.own(null, null), MemoryPlan.fixed(System::nanoTime))
+                .pages();
     }
 
     /** Every page of the console. */
-    private static Router routes(RegistryAccess registry) {
+    private static Router routes(RegistryAccess registry, MemoryPlan memory) {
         Router router = new Router();
         OverviewPage.addTo(router);
         BrokerPages.addTo(router);
@@ -96,6 +100,7 @@ public final class Console implements AutoCloseable {
         RecordPages.addTo(router, registry);
         SchemaPages.addTo(router, registry);
         GroupPages.addTo(router);
+        DeadLettersPage.addTo(router, memory.pool(Pool.REDRIVES));
         TransactionPages.addTo(router);
         ClientPages.addTo(router);
         MirrorsPage.addTo(router);
@@ -111,7 +116,7 @@ public final class Console implements AutoCloseable {
      *
      * @throws IOException if the address cannot be bound or the certificate cannot be read
      */
-    public static Console start(ConsoleSettings settings, Relays relays) throws IOException {
+    public static Console start(ConsoleSettings settings, MemoryPlan memory, Relays relays) throws IOException {
         ListenerTls tls = settings.certificate() == null
                 ? null
                 : new ListenerTls(settings.certificate(), new JdkFileSystem(), new SystemClock(), true);
@@ -121,7 +126,7 @@ public final class Console implements AutoCloseable {
         InetSocketAddress address = bind.host().isEmpty()
                 ? new InetSocketAddress(bind.port())
                 : new InetSocketAddress(bind.host(), bind.port());
-        Site site = new Site(settings.policy(), routes(registry(settings)), clients, bind.port());
+        Site site = new Site(settings.policy(), routes(registry(settings), memory), clients, bind.port());
         HttpServer server = new HttpServer(address, tls, HTTP, site.andThen(CompletableFuture::completedFuture));
         LOG.info(
                 "The console is at {}, {}, and uses listener {}",

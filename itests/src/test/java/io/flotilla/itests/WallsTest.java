@@ -352,7 +352,7 @@ class WallsTest {
                 .check(PRODUCT);
     }
 
-    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate, the verifier of tokens, the HTTP server and the codes of ACLs. */
+    /** Design decision 19: the console reaches the cluster as a client. Of the broker it knows the properties, the certificate, the verifier of tokens, the HTTP server, the memory plan and the codes of ACLs. */
     @Test
     void theConsoleIsAClient() {
         noClasses()
@@ -365,6 +365,7 @@ class WallsTest {
                                 "io.flotilla.broker.env",
                                 "io.flotilla.broker.net.tls",
                                 "io.flotilla.broker.authn.jwt",
+                                "io.flotilla.broker.memory",
                                 "io.flotilla.broker.http.server")))
                         .and(not(belongToAnyOf(Operation.class, ResourceType.class))))
                 .check(PRODUCT);

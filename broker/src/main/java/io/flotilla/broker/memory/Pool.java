@@ -16,6 +16,7 @@ public enum Pool {
     REMOTE_READS(HEAP, 0, 64, "Reads of tiered records take turns. Raise remote.storage.read.buffer.bytes."),
     SCHEMAS(HEAP, 0, 128, "The registry refuses new schemas. Delete some, or raise schema.registry.max.total.bytes."),
     ICEBERG(HEAP, 0, 64, "Tables get smaller files. Add heap."),
+    REDRIVES(HEAP, 0, 128, "The console refuses redrives. Use flotilla group redrive, or add heap."),
     FETCHES(HEAP, 16, 128, "Idle consumers may get new records up to fetch.max.wait.ms late. Add heap."),
     FETCH_SESSIONS(HEAP, 8, 48, "Further consumers fetch without a session, which costs CPU. Add heap."),
     SHARE_SESSIONS(HEAP, 16, 64, "New share consumers wait. Add heap."),

@@ -90,7 +90,7 @@ public final class StartCommand implements Callable<Integer> {
     /** The console keeps no state worth saving, so it ends with the process. */
     private static void startConsole(ConsoleSettings settings, Broker broker) {
         try {
-            Console.start(settings, (browser, user) -> new BrowserRelay(broker, browser, user));
+            Console.start(settings, broker.memory(), (browser, user) -> new BrowserRelay(broker, browser, user));
         } catch (IOException e) {
             broker.shutdown();
             throw new CommandException("cannot serve the console at " + settings.bind() + ": " + e.getMessage()

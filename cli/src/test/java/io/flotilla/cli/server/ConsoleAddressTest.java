@@ -75,6 +75,7 @@ class ConsoleAddressTest extends CommandFixture {
             if (id == 1) {
                 console = Console.start(
                         ConsoleSettings.of(config).orElseThrow(),
+                        brokers.get(0).memory(),
                         (browser, user) -> new BrowserRelay(brokers.get(0), browser, user));
             }
         }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -67,7 +68,12 @@ public final class Redrive implements AutoCloseable {
     public enum Unverified {
         STOP,
         SEND,
-        SKIP
+        SKIP;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     public Redrive(KafkaClient client, DeadLetterQueue queue, Options options, Consumer<String> warnings) {

@@ -1,6 +1,8 @@
 package io.flotilla.console.groups;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.broker.memory.Lease;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.queues.DeadLetter;
@@ -33,10 +35,14 @@ public final class DeadLettersPage {
     private static final Duration READ_TIME = Duration.ofSeconds(2);
     private static final Duration REDRIVE_TIME = Duration.ofSeconds(10);
 
-    /** A redrive holds a worker and megabytes of the broker's heap, so the console runs one at a time. */
+    /** A redrive holds a worker for seconds, so the console runs one at a time. */
     private final Semaphore slot = new Semaphore(1);
 
-    private DeadLettersPage() {}
+    private final MemoryPool memory;
+
+    private DeadLettersPage(MemoryPool memory) {
+        this.memory = memory;
+    }
 
     /** {@code preview} is null until the user has asked for one. */
     public record Model(
@@ -80,8 +86,8 @@ public final class DeadLettersPage {
     /** What a redrive did or would do in the time that it had. */
     public record Result(long jobs, List<String> targets, List<String> cautions, boolean complete) {}
 
-    static void addTo(Router router) {
-        DeadLettersPage page = new DeadLettersPage();
+    public static void addTo(Router router, MemoryPool memory) {
+        DeadLettersPage page = new DeadLettersPage(memory);
         router.get(PATH, page::show);
         router.post(PATH, page::send);
     }
@@ -124,12 +130,18 @@ public final class DeadLettersPage {
         if (!slot.tryAcquire()) {
             throw Refusal.unavailable("The console is busy with another redrive. Try again in a few seconds.");
         }
+        if (!memory.hasCapacity(Redrive.HEAP_BYTES)) {
+            slot.release();
+            throw Refusal.unavailable(memory.refuse());
+        }
+        Lease buffers = memory.lease(Redrive.HEAP_BYTES);
         // A page must not wait for the object store, nor pass over records that retention removes meanwhile without
         // saying so.
         Consumer<String> warnings = warning -> {
             throw Refusal.unavailable(Formats.sentence(warning));
         };
-        try (Redrive redrive = new Redrive(visit.client(), queue, options, warnings)) {
+        try (buffers;
+                Redrive redrive = new Redrive(visit.client(), queue, options, warnings)) {
             long start = System.nanoTime();
             while (!redrive.isDone() && System.nanoTime() - start < limit.toNanos()) {
                 redrive.step();

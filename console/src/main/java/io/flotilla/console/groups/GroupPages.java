@@ -59,7 +59,6 @@ public final class GroupPages {
         router.post("/group/delete", GroupPages::delete);
         SeekForm.addTo(router);
         PauseForm.addTo(router);
-        DeadLettersPage.addTo(router);
     }
 
     /** Writes a group's total lag, and marks one that lacks partitions. */

@@ -70,7 +70,9 @@ class CertificateBrowserTest {
         broker.ready().get(60, TimeUnit.SECONDS);
         Await.until("format 4", () -> broker.image().features().formatVersion() >= 4);
         console = Console.start(
-                ConsoleSettings.of(config).orElseThrow(), (address, user) -> new BrowserRelay(broker, address, user));
+                ConsoleSettings.of(config).orElseThrow(),
+                broker.memory(),
+                (address, user) -> new BrowserRelay(broker, address, user));
         clients = new Clients("127.0.0.1:" + ports[0], TestCertificates.as(TestCertificates.BROKER));
         try (Admin admin = clients.admin()) {
             Clients.get(admin.createTopics(

@@ -48,7 +48,9 @@ public final class SaslBroker implements AutoCloseable {
     /** Starts the console that the properties describe. The caller closes it. */
     public Console startConsole() throws IOException {
         return Console.start(
-                ConsoleSettings.of(config).orElseThrow(), (browser, user) -> new BrowserRelay(broker, browser, user));
+                ConsoleSettings.of(config).orElseThrow(),
+                broker.memory(),
+                (browser, user) -> new BrowserRelay(broker, browser, user));
     }
 
     /** The settings of a Java client that logs in with a password. */

@@ -89,10 +89,11 @@ public final class GroupKeys {
             .byDefault("")
             .doc("The topic for records that a share group rejects or gives up on. Empty for none."));
 
-    public static final GroupKey<Boolean> DEAD_LETTER_COPY = plain(Property.bool(
-                    "errors.deadletterqueue.copy.record.enable")
-            .byDefault("false")
-            .doc("Whether a dead letter carries the record's key and value, or only says where the record is."));
+    public static final GroupKey<Boolean> DEAD_LETTER_COPY = plain(
+            Property.bool("errors.deadletterqueue.copy.record.enable")
+                    .byDefault("false")
+                    .doc(
+                            "Whether a dead letter carries the record's key, value and headers, or only says where the record is."));
 
     public static final GroupKey<Integer> STREAMS_STANDBYS = standbys();
 
