@@ -54,8 +54,8 @@ public final class TierOracle {
         this.world = world;
         this.store = store;
         this.backups = new BackupOracle(world, store);
-        this.undo = new UndoOracle(world, store);
         store.beforeDelete(this::checkDeletion);
+        this.undo = new UndoOracle(world, store);
     }
 
     /** A broker has done something. */
