@@ -5,7 +5,6 @@ import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;

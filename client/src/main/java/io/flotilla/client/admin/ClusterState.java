@@ -1,7 +1,6 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.Amounts;
-import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeBackupResponse;

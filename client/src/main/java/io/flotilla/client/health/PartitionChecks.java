@@ -1,10 +1,10 @@
 package io.flotilla.client.health;
 
 import io.flotilla.client.Amounts;
+import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.ClusterState.Presence;
-import io.flotilla.client.groups.BlockedQueue;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.flotilla.client.groups;
+package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
