@@ -26,6 +26,7 @@ data SavedOffsets versions 0 flexible 0+
     rewind           int64 tag 0   # how far a restore moves it back, because the store may lack the output for these offsets
     rewoundMetadata  string tag 1  # the metadata at that offset
   savedMs            int64 tag 0
+  hasRewinds         bool  tag 1   # false from releases up to 0.4.0
 
 # The part of the cluster metadata that does not depend on brokers. Since format version 5.
 data SavedCluster versions 0 flexible 0+
@@ -42,5 +43,6 @@ data SavedCluster versions 0 flexible 0+
       name           string
       value          string
     saved            bool          # its records too
+    lagsByChoice     bool  tag 0   # it delays or stops its uploads, and saved offsets do not wait for them
   offsetFolders      []string      # where its coordinators save
   leftOut            []string      # what else the cluster had, in words for the operator

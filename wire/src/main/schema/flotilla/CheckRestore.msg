@@ -12,6 +12,7 @@ response
   newestRecordMs     int64 = -1    # -1 without records
   saved              int64
   expired            int64         # past the topic's retention.ms
+  overdue            int64         # those of them that only waited for their segment's deletion at the last upload
   originClusterId    string        # empty unless its cluster restored it with records
   originTopicId      uuid
   added              int64         # since that restore
@@ -33,6 +34,7 @@ response
   absent             []string      # the topics of the request that this cluster has not restored, or has deleted since
   withoutAcls        []string      # in words for the operator
   withoutState       []string      # likewise
+  skippedWork        []string      # likewise: why applications may skip input whose output is lost
 
 # Records that a restore of all topics of a backup has run to its end.
 api 32142 FinishRestore versions 0 flexible 0+

@@ -13,6 +13,7 @@ response
   errorCode          int16
   errorMessage       string? = null
   existed            bool          # an earlier request created it
+  tiered             bool          # it reads the source's objects in place
   partitions         []Partition   # in order
     startOffset      int64
     endOffset        int64

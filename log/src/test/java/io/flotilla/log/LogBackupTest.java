@@ -10,6 +10,7 @@ import io.flotilla.log.recovery.RestoredHistory;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectReader;
 import io.flotilla.log.remote.format.ObjectScan;
 import io.flotilla.log.remote.format.Piece;
@@ -59,6 +60,10 @@ class LogBackupTest extends TransactionalLog {
 
     /** Returns what a {@code read_committed} consumer gets from the restored log. */
     private List<String> restore(Generation copy) throws IOException {
+        return restore(copy, false);
+    }
+
+    private List<String> restore(Generation copy, boolean joined) throws IOException {
         LogFixture target = new LogFixture();
         target.directory = LogDirectory.open(target.disk, target.root, LogFixture.IDENTITY, target.tasks.background);
         ObjectScan scan = new ObjectScan(
@@ -70,7 +75,7 @@ class LogBackupTest extends TransactionalLog {
         try (LogBuilder log = target.directory
                 .logs()
                 .build(ID, Snapshots.restored(new byte[] {42}, copy), target.config, target.now)) {
-            RestoredHistory history = new RestoredHistory(log, false);
+            RestoredHistory history = new RestoredHistory(log, joined);
             for (Piece piece = scan.next(3); piece != null; piece = scan.next(3)) {
                 history.add(piece);
             }
@@ -202,5 +207,49 @@ class LogBackupTest extends TransactionalLog {
         assertThat(restore(plan(Generation.EMPTY, 1_000).run(slow).orElseThrow()))
                 .containsExactly("a=1", "a=2");
         assertThat(planned.run(store)).isEmpty();
+    }
+
+    @Test
+    void aRescueKeepsOutcomesAcrossAGapWithFewerOffsetsThanOpenTransactions() throws IOException {
+        long end = writeTransactions();
+        Generation copy = extend(Generation.EMPTY, end, ONE_BATCH);
+        for (long gap : LongStream.range(0, end).toArray()) {
+            assertThat(restore(copy.retain(object -> object.baseOffset() != gap), true))
+                    .as("gap at %d", gap)
+                    .isEqualTo(visible(offset -> offset != gap));
+        }
+        write(1, "a", "100");
+        write(2, "b", "101");
+        end(2, COMMIT);
+        write(2, "b", "102");
+        end(2, ABORT);
+        end(1, COMMIT);
+        assertThat(restore(extend(copy, end + 6, ONE_BATCH).retain(object -> object.baseOffset() != end + 2), true))
+                .isEqualTo(readCommitted());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRescueKeepsOutcomesWhereACompactedGenerationContinuesAnOlderOne(boolean purged) throws IOException {
+        long end = writeTransactions();
+        List<String> committed = readCommitted();
+        Generation old = extend(Generation.EMPTY, end, ONE_BATCH);
+        compactAgain();
+        compactAgain();
+        fixture.now += purged ? RETENTION_MS : 0;
+        compactAgain();
+        List<String> compacted = readCommitted();
+        Generation next = extend(Generation.EMPTY, end, ONE_BATCH);
+        for (long cut : LongStream.range(1, end).toArray()) {
+            Generation joined = old.retain(object -> object.endOffset() <= cut);
+            for (RemoteObject object : next.from(cut).objects()) {
+                joined = joined.plus(object, 1, 0, 0);
+            }
+            assertThat(restore(joined, true))
+                    .as("cut at %d", cut)
+                    .isEqualTo(committed.stream()
+                            .filter(record -> Long.parseLong(record.substring(2)) < cut || compacted.contains(record))
+                            .toList());
+        }
     }
 }

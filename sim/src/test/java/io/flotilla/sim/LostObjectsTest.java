@@ -20,8 +20,10 @@ import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -122,6 +124,22 @@ class LostObjectsTest {
     }
 
     @Test
+    void localRetentionNoticesALossBeforeTheAudit() {
+        TierCluster tier = saved("remote.storage.enable");
+        tier.set(TierWorkload.TIERED);
+        Set<String> lost = new HashSet<>();
+        tier.store.afterPut(key -> {
+            if (key.endsWith(".records") && lost.add(key)) {
+                tier.store.expire(key::equals);
+            }
+        });
+        tier.write(6);
+        tier.cluster.run(3_000);
+        assertThat(tier.log().localStartOffset()).isGreaterThan(30);
+        assertThat(alerts(tier)).containsExactly("STORE_LOST_OBJECTS ");
+    }
+
+    @Test
     void recordsThatAreGoneAreReportedByEveryLeaderUntilTheyReturnOrAreTrimmed() {
         TierCluster tier = new TierCluster(3, Variant.RIGHT);
         tier.writeHistory();
@@ -205,5 +223,24 @@ class LostObjectsTest {
         assertThat(alerts(tier)).contains("BACKUP_FAILING saved-0");
         elect(tier);
         assertThat(status(tier).partitions().get(0).lagMs()).isBetween(8_000L, 16_000L);
+    }
+
+    /** The store is as a restored file copy finds it. */
+    @Test
+    void aSavedStateThatIsNewerThanTheMetadataIsKept() {
+        TierCluster tier = saved("backup.enable");
+        String folder = folders(tier).stream()
+                .filter(each -> each.contains("/-cluster."))
+                .findAny()
+                .orElseThrow();
+        tier.cluster.brokers.all().forEach(SimBroker::kill);
+        byte[] newer = tier.store.objects().remove(tier.store.objects().ceilingKey(folder));
+        tier.store.objects().put(folder + new Revision(1, 1_000_000), newer);
+        tier.cluster.brokers.all().forEach(SimBroker::start);
+        tier.cluster.run(5_000);
+        assertThat(tier.store.objects().subMap(folder, folder + "~").values())
+                .hasSize(2)
+                .first()
+                .isEqualTo(newer);
     }
 }

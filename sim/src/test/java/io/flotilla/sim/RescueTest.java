@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.undo.UndoList;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.TierWorkload;
@@ -84,6 +85,18 @@ class RescueTest {
         var named = DeleteTopicsRequest.Topic.builder().name(topic).build();
         cluster.call(1, DeleteTopicsRequest.builder().topics(List.of(named)).build(), DeleteTopicsResponse.class);
         run(1_000);
+    }
+
+    private void deleteAndRestore() {
+        delete(BackupCluster.TOPIC);
+        cluster.call(
+                1,
+                RestoreTopicRequest.builder()
+                        .name(BackupCluster.TOPIC)
+                        .clusterId(backup.origin.clusterId())
+                        .topicId(backup.origin.topicId())
+                        .build(),
+                RestoreTopicResponse.class);
     }
 
     private UUID idOf(String topic) {
@@ -172,15 +185,7 @@ class RescueTest {
     void anUndeletedTopicLacksTrimmedRecordsButCanStillRescueThem() {
         write(false);
         trim(50);
-        delete(BackupCluster.TOPIC);
-        cluster.call(
-                1,
-                RestoreTopicRequest.builder()
-                        .name(BackupCluster.TOPIC)
-                        .clusterId(backup.origin.clusterId())
-                        .topicId(backup.origin.topicId())
-                        .build(),
-                RestoreTopicResponse.class);
+        deleteAndRestore();
         run(4_000);
         assertThat(backup.records()).isEqualTo(records.subList(50, 80));
         assertRescuedForGood();
@@ -236,5 +241,45 @@ class RescueTest {
         trim(80);
         assertThat(stored()).doesNotContainAnyElementsOf(objects).noneMatch(key -> key.contains("/undo/"));
         assertThat(rescue().errorMessage()).contains("holds no records");
+    }
+
+    @Test
+    void aTrimBeforeARestoredTopicsFirstCopyIsUndone() {
+        write(false);
+        deleteAndRestore();
+        backup.tier.leader();
+        backup.store.refusePuts();
+        trim(50);
+        backup.store.heal();
+        run(5_000);
+        assertRescuedForGood();
+    }
+
+    @Test
+    void aCorruptUndoListIsReportedUntilItIsDeleted() {
+        write(false);
+        trim(20);
+        String folder = UndoList.folder(backup.origin);
+        backup.store.objects().ceilingEntry(folder).getValue()[20] ^= 1;
+        trim(50);
+        run(6_000);
+        assertThat(status().partitions().get(0).problem()).contains(folder, "delete it");
+        assertThat(status().alerts()).singleElement().asString().contains("BACKUP_FAILING", folder);
+        assertThat(stored()).containsAll(objects);
+        stored().removeIf(key -> key.startsWith(folder));
+        run(4_000);
+        assertThat(status().alerts()).isEmpty();
+        assertThat(backup.saved().startOffset()).isEqualTo(50);
+    }
+
+    @Test
+    void lostDeletedRecordsHideNoneThatWereSavedAgain() {
+        write(false);
+        trim(50);
+        backup.store.expire(objects::contains);
+        run(4_000);
+        assertThat(rescue().partitions().get(0).problems())
+                .containsExactly("the store has lost the deleted records of offsets 0 to 49");
+        assertThat(BackupCluster.records(rescued(), cluster::runUntil)).isEqualTo(records.subList(50, 80));
     }
 }

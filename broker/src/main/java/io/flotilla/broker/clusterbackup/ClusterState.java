@@ -1,6 +1,7 @@
 package io.flotilla.broker.clusterbackup;
 
 import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
@@ -43,7 +44,7 @@ record ClusterState(
         boolean withUsers = layers.value(UploadProperties.BACKUP_USERS);
         List<SavedCluster.Topic> topics = image.topics().stream()
                 .filter(topic -> !topic.internal())
-                .map(topic -> define(topic, BackupMode.of(topic, image, layers).isSaved()))
+                .map(topic -> define(topic, image, layers))
                 // An empty topic of its name would keep a new link from mirroring it.
                 .filter(topic -> topic.saved() || !isMirror(image, topic.topicId()))
                 .toList();
@@ -79,7 +80,7 @@ record ClusterState(
         return mirror != null && mirror.stage().copies();
     }
 
-    private static SavedCluster.Topic define(TopicInfo topic, boolean saved) {
+    private static SavedCluster.Topic define(TopicInfo topic, MetadataImage image, ConfigLayers layers) {
         List<SavedCluster.Config> configs = topic.configs().entrySet().stream()
                 .map(entry -> new SavedCluster.Config(entry.getKey(), entry.getValue()))
                 .toList();
@@ -89,7 +90,8 @@ record ClusterState(
                 topic.partitions(),
                 (short) topic.targets().get(0).size(),
                 configs,
-                saved);
+                BackupMode.of(topic, image, layers).isSaved(),
+                Tiering.of(topic.configs(), layers).lagsByChoice());
     }
 
     private static List<String> offsetFoldersOf(MetadataImage image) {

@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.format.FormatGate;
@@ -130,9 +131,14 @@ final class MetadataBackups {
             return completedFuture(null);
         }
         long nowMs = context.nowMs();
+        boolean isFirst = state == null;
         // A call that fails may have taken effect.
         state = null;
         return context.call(store -> {
+                    if (isFirst) {
+                        new Folders(store)
+                                .keepAheadOf(Backups.clusterFolder(image.clusterId(), image.backupId()), revision);
+                    }
                     new Backups(store).saveCluster(image.clusterId(), image.backupId(), revision, now.encode(nowMs));
                     return now;
                 })

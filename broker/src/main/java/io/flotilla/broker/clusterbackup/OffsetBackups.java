@@ -12,6 +12,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.wire.message.SavedOffsets;
@@ -122,7 +123,10 @@ final class OffsetBackups {
         Saved last = saved.get(coordinator.id());
         return last != null
                 ? completedFuture(last.safe())
-                : context.call(store -> new SafeOffsets(OffsetFolders.read(store, prefix(coordinator))));
+                : context.call(store -> {
+                    new Folders(store).keepAheadOf(prefix(coordinator), coordinator.revision());
+                    return new SafeOffsets(OffsetFolders.read(store, prefix(coordinator)));
+                });
     }
 
     private String prefix(Coordinator coordinator) {
@@ -220,7 +224,7 @@ final class OffsetBackups {
                         .filter(offset -> image.isKept(offset.topicId()))
                         .forEach(all::add);
             }
-            OffsetFolders.save(store, prefix, coordinator.revision(), new SavedOffsets(all, nowMs));
+            OffsetFolders.save(store, prefix, coordinator.revision(), new SavedOffsets(all, nowMs, true));
             return all;
         });
     }

@@ -15,6 +15,7 @@ import io.flotilla.wire.message.CheckRestoreResponse;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.SavedCluster;
+import io.flotilla.wire.message.SavedOffsets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,14 +26,20 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Finds the topics that a restore would leave without their ACLs, and the groups that it would leave without their state. */
+/** Finds the topics that a restore would leave without their ACLs, and the applications that would lack their state or skip work. */
 public final class RestoreCheck {
+    private static final String OLD_OFFSETS =
+            "groups may skip input whose output was lost, because release 0.4.0 or older saved their offsets;"
+                    + " move them back a few minutes with `flotilla group seek`";
+
     private final CheckRestoreRequest request;
     private final MetadataImage image;
     private final boolean enforcesAcls;
 
     /** The topics that the restore would create. */
     private final List<Topic> absent;
+    /** Their saved ids. */
+    private final Set<UUID> created;
 
     public RestoreCheck(CheckRestoreRequest request, MetadataImage image, boolean enforcesAcls) {
         this.request = request;
@@ -41,6 +48,7 @@ public final class RestoreCheck {
         this.absent = request.topics().stream()
                 .filter(topic -> !isRestored(topic.name(), topic.topicId()))
                 .toList();
+        this.created = absent.stream().map(Topic::topicId).collect(Collectors.toSet());
     }
 
     /** A restore's name in {@link MetadataImage#finishedRestores}. */
@@ -58,12 +66,15 @@ public final class RestoreCheck {
             return response.build();
         } else if (request.backupId().equals(Message.ZERO_UUID)) {
             return response.withoutAcls(unknownAcls("releases up to 0.3.0 saved none"))
+                    .skippedWork(List.of(OLD_OFFSETS))
                     .build();
         }
         try {
             SavedCluster saved = new Backups(store).cluster(request.clusterId(), request.backupId());
+            List<OffsetFolders.Folder> folders = offsets.readAll(store, request.clusterId());
             return response.withoutAcls(withoutAcls(saved))
-                    .withoutState(withoutState(saved, offsets.readAll(store, request.clusterId())))
+                    .withoutState(withoutState(saved, folders))
+                    .skippedWork(skippedWork(saved, folders))
                     .build();
         } catch (CorruptObjectException e) {
             return response.withoutAcls(unknownAcls(String.valueOf(e.getMessage())))
@@ -103,7 +114,6 @@ public final class RestoreCheck {
     }
 
     private List<String> withoutState(SavedCluster saved, List<OffsetFolders.Folder> folders) {
-        Set<UUID> created = absent.stream().map(Topic::topicId).collect(Collectors.toSet());
         Set<String> groups = new HashSet<>();
         Set<String> returning = new HashSet<>();
         folders.stream().flatMap(folder -> folder.saved().offsets().stream()).forEach(offset -> {
@@ -114,8 +124,7 @@ public final class RestoreCheck {
         });
         // Source connectors have no group with offsets.
         List<String> ofConnect = request.wholeCluster() || returning.stream().anyMatch(StateTopics::isConnectGroup)
-                ? StateTopics.ofConnect(
-                        saved.topics().stream().map(SavedCluster.Topic::name).toList())
+                ? connectTopics(saved)
                 : List.of();
         List<String> findings = new ArrayList<>();
         for (SavedCluster.Topic topic : saved.topics()) {
@@ -130,5 +139,38 @@ public final class RestoreCheck {
             }
         }
         return findings;
+    }
+
+    private List<String> skippedWork(SavedCluster saved, List<OffsetFolders.Folder> folders) {
+        List<SavedOffsets> returning = folders.stream()
+                .map(OffsetFolders.Folder::saved)
+                .filter(each -> each.offsets().stream()
+                        .map(SavedOffsets.Offset::topicId)
+                        .anyMatch(created::contains))
+                .toList();
+        List<String> findings = new ArrayList<>();
+        if (!returning.stream().allMatch(SavedOffsets::hasRewinds)) {
+            findings.add(OLD_OFFSETS);
+        }
+        List<String> ofConnect = connectTopics(saved);
+        for (SavedCluster.Topic topic : saved.topics()) {
+            if (topic.lagsByChoice() && (created.contains(topic.topicId()) || !returning.isEmpty())) {
+                findings.add("topic " + topic.name()
+                        + " delayed or stopped its uploads, and the groups that wrote to it will not repeat its lost records;"
+                        + " move them back with `flotilla group seek`");
+            }
+            if (created.contains(topic.topicId())
+                    && ofConnect.contains(topic.name())
+                    && topic.name().contains("offset")) {
+                findings.add("source connectors may skip input, because topic " + topic.name()
+                        + " can be ahead of their saved records; move their offsets back in Kafka Connect");
+            }
+        }
+        return findings;
+    }
+
+    private static List<String> connectTopics(SavedCluster saved) {
+        return StateTopics.ofConnect(
+                saved.topics().stream().map(SavedCluster.Topic::name).toList());
     }
 }

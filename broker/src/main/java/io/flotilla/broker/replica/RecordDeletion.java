@@ -11,8 +11,6 @@ import io.flotilla.broker.replica.upkeep.TableHold;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.compact.Retention;
 import io.flotilla.log.model.Deadlines;
-import io.flotilla.log.remote.Manifest;
-import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -39,9 +37,6 @@ public final class RecordDeletion {
     /** A start that retention asked for is not committed yet. */
     private boolean retaining;
 
-    private int keepLocalTerm = -1;
-    private long keepLocalOffset;
-
     RecordDeletion(Replica replica, PartitionLog log, Appender appender, Clock clock, ServingRules rules) {
         this.rules = rules;
         this.groupHold = new BoundedHold(replica.name(), "retention", "retention.hold", log, clock);
@@ -67,12 +62,6 @@ public final class RecordDeletion {
         } else {
             appender.startLogAt(offset, deadlineNanos, done);
         }
-    }
-
-    /** Stops local retention at an offset during one term, because the store has lost the records from there on. */
-    public void keepLocal(int term, long offset) {
-        keepLocalTerm = term;
-        keepLocalOffset = offset;
     }
 
     /** Holds the log's start for the topic's Iceberg table. */
@@ -140,14 +129,13 @@ public final class RecordDeletion {
         return retentionBytes == 0 ? 0 : retentionMs;
     }
 
-    /** Moves the log start and the local start as far as the topic's retention and its holds allow, if this replica leads. */
+    /** Moves the log start as far as the topic's retention and its holds allow, if this replica leads. */
     void enforceRetention(PartitionReaders readers) {
         if (!replica.isLeading() || retaining || asking) {
             return;
         }
         long dueOffset = dueStart();
         if (dueOffset <= replica.logStartOffset()) {
-            enforceLocalRetention();
             return;
         }
         // A group may seek back, so each answer serves only one deletion.
@@ -190,7 +178,6 @@ public final class RecordDeletion {
                 });
             });
         }
-        moveLocalStart(start);
     }
 
     /** Where the log should start unless a group holds it. */
@@ -217,32 +204,5 @@ public final class RecordDeletion {
                         clock.millis(),
                         replica.highWatermark())
                 : 0;
-    }
-
-    /** Moves the local start as far as local retention allows, if this replica leads. Holders can read tiered records, so it need not wait. */
-    public void enforceLocalRetention() {
-        if (replica.isLeading() && !retaining) {
-            moveLocalStart(replica.logStartOffset());
-        }
-    }
-
-    /** Releases only segments whose upload is committed, however long the object store is away. */
-    private void moveLocalStart(long logStart) {
-        Tiering tiering = replica.config().tiering();
-        if (!tiering.uploads()) {
-            return;
-        }
-        Manifest manifest = log.manifest();
-        long start = Retention.logStart(
-                log.segments(),
-                tiering.localRetentionMs(),
-                tiering.localRetentionBytes(),
-                clock.millis(),
-                Math.min(manifest.endOffset(), keepLocalTerm == replica.term() ? keepLocalOffset : Long.MAX_VALUE));
-        ManifestChange change = new ManifestChange.LocalStart(start);
-        if (start > Math.max(logStart, log.localStartOffset()) && manifest.accepts(change)) {
-            retaining = true;
-            appender.changeManifest(change, result -> retaining = false);
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import java.util.stream.IntStream;
 
 /** Sums up a saved topic from its partitions' lists of objects. It reads no records. */
 public final class SavedTopicSummary {
-    private record Part(long newestMs, long saved, long expired, Optional<Fork> fork) {}
+    private record Part(long newestMs, long saved, long expired, long overdue, Optional<Fork> fork) {}
 
     /** Where a restored partition came from, and how many offsets each side has saved since. */
     private record Fork(Origin origin, long added, long addedAtOrigin) {}
@@ -33,8 +34,7 @@ public final class SavedTopicSummary {
                         IntStream.range(0, topic.partitions())
                                 .mapToObj(number -> new Origin(clusterId, topicId, number))
                                 .toList(),
-                        partition -> store.run(
-                                objects -> part(new RestorePoints(objects), partition, keptFromMs(topic, nowMs)))))
+                        partition -> store.run(objects -> part(new RestorePoints(objects), partition, topic, nowMs))))
                 .thenApply(SavedTopicSummary::sum);
     }
 
@@ -44,14 +44,25 @@ public final class SavedTopicSummary {
                 : nowMs - topic.retentionMs();
     }
 
-    private static Part part(RestorePoints points, Origin partition, long keptFromMs) throws IOException {
+    private static Part part(RestorePoints points, Origin partition, SavedTopic topic, long nowMs) throws IOException {
         RestorePoint saved = points.saved(partition);
+        List<RemoteObject> expired = saved.objects().stream()
+                .takeWhile(object -> object.newestMs() < keptFromMs(topic, nowMs))
+                .toList();
+        long lastUploadMs = saved.objects().stream()
+                .mapToLong(RemoteObject::uploadedMs)
+                .max()
+                .orElse(0);
+        // A segment spans at most the retention. Older records were kept on purpose.
+        long dueMs = keptFromMs(topic, lastUploadMs);
+        List<RemoteObject> overdue = expired.stream()
+                .filter(object -> object.newestMs() < dueMs && object.newestMs() >= dueMs - topic.retentionMs())
+                .toList();
         return new Part(
                 saved.maxTimestamp(),
                 saved.endOffset() - saved.startOffset(),
-                saved.offsetsIn(saved.objects().stream()
-                        .takeWhile(object -> object.newestMs() < keptFromMs)
-                        .toList()),
+                saved.offsetsIn(expired),
+                saved.offsetsIn(overdue),
                 saved.problems().isEmpty() ? fork(points, partition, saved.endOffset()) : Optional.empty());
     }
 
@@ -73,6 +84,7 @@ public final class SavedTopicSummary {
                 .newestRecordMs(parts.stream().mapToLong(Part::newestMs).max().orElse(-1))
                 .saved(parts.stream().mapToLong(Part::saved).sum())
                 .expired(parts.stream().mapToLong(Part::expired).sum())
+                .overdue(parts.stream().mapToLong(Part::overdue).sum())
                 .added(forks.stream().mapToLong(Fork::added).sum())
                 .addedAtOrigin(forks.stream().mapToLong(Fork::addedAtOrigin).sum());
         forks.stream().map(Fork::origin).findFirst().ifPresent(origin -> sum.originClusterId(origin.clusterId())

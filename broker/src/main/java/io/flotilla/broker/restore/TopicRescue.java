@@ -118,7 +118,6 @@ public record TopicRescue(
                                     ? "Deleted records stay there only for remote.storage.delete.delay.ms"
                                     : "To look for deleted records, add --with-deleted"));
         }
-        boolean tiered = bases.stream().anyMatch(base -> !base.isCopy() && base.endOffset() > 0);
         CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
                 .name(request.newName())
                 .numPartitions(saved.partitions())
@@ -129,7 +128,8 @@ public record TopicRescue(
                         new CreateTopicsRequest.Config(TopicProperties.RETENTION_BYTES.name(), "-1"),
                         new CreateTopicsRequest.Config(TopicProperties.CLEANUP_POLICY.name(), "delete"),
                         new CreateTopicsRequest.Config(TopicProperties.BACKUP.name(), "true"),
-                        new CreateTopicsRequest.Config(TopicProperties.REMOTE_STORAGE.name(), String.valueOf(tiered))))
+                        new CreateTopicsRequest.Config(
+                                TopicProperties.REMOTE_STORAGE.name(), String.valueOf(isTiered(bases)))))
                 .build();
         return TopicRestore.create(
                 controller,
@@ -141,6 +141,7 @@ public record TopicRescue(
     private static RescueTopicResponse respond(boolean existed, List<RestorePoint> bases) {
         return RescueTopicResponse.builder()
                 .existed(existed)
+                .tiered(isTiered(bases))
                 .partitions(bases.stream()
                         .map(base -> new Partition(
                                 base.startOffset(),
@@ -151,5 +152,9 @@ public record TopicRescue(
                                 PartitionRescue.gaps(base)))
                         .toList())
                 .build();
+    }
+
+    private static boolean isTiered(List<RestorePoint> bases) {
+        return bases.stream().anyMatch(base -> !base.isCopy() && base.endOffset() > 0);
     }
 }

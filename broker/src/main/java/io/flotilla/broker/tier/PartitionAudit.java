@@ -94,7 +94,8 @@ final class PartitionAudit implements Job {
         });
     }
 
-    private CompletableFuture<Void> checkObjects(List<RemoteObject> page) {
+    /** Looks for these objects now. Call it only from a job. */
+    CompletableFuture<Void> checkObjects(List<RemoteObject> page) {
         return page.isEmpty()
                 ? completedFuture(null)
                 : findMissing(page).thenAccept(missing -> {

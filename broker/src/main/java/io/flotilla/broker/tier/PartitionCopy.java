@@ -4,6 +4,8 @@ import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.generation.Generations;
+import io.flotilla.broker.tier.generation.RestorePoint;
+import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStore;
@@ -153,7 +155,22 @@ final class PartitionCopy {
     /** Makes a generation the one that a restore takes. */
     CompletableFuture<Void> save(Generation generation, long savedMs) {
         SavedGeneration next = new SavedGeneration(leader.term(), savedMs, generation);
-        return undo.keepReplaced(saved.generation(), next).thenCompose(nothing -> replace(next));
+        CompletableFuture<Generation> replaced = !saved.exists() && next.exists()
+                ? call(this::readBase)
+                : CompletableFuture.completedFuture(saved.generation());
+        return replaced.thenCompose(old -> undo.keepReplaced(old, next)).thenCompose(nothing -> replace(next));
+    }
+
+    /** A restored partition's backup until its first copy is complete. Empty unless the store still has all of it as copies. Blocks. */
+    private Generation readBase(ObjectStore objects) throws IOException {
+        RestorePoints points = new RestorePoints(objects);
+        RestorePoint base = points.saved(leader.origin());
+        boolean isBorrowed = base.objects().stream().map(RemoteObject::origin).noneMatch(leader.origin()::equals);
+        return isBorrowed
+                        && base.copy().tieredNonces().isEmpty()
+                        && points.missing(base).isEmpty()
+                ? base.copy().generation()
+                : Generation.EMPTY;
     }
 
     private CompletableFuture<Void> replace(SavedGeneration next) {

@@ -94,15 +94,15 @@ final class TieredPartition {
         this.copy = new PartitionCopy(leader, undo, services.store(), formatVersion);
         this.rollbackCheck = new RollbackCheck(leader, services.store());
         this.repair = new TieredRepair(leader, uploads, manifestBackup, services);
-        this.audits = List.of(
-                new PartitionAudit(leader, repair, services),
-                new PartitionAudit(leader, new AuditedCopy(leader, copy), services));
+        PartitionAudit tieredAudit = new PartitionAudit(leader, repair, services);
+        this.audits = List.of(tieredAudit, new PartitionAudit(leader, new AuditedCopy(leader, copy), services));
         this.inheritedOffset = leader.replica().highWatermark();
         backupLag.inherit(inheritedOffset, services.elapsedMs() - outageMs);
         turns.add(new Turn(rollbackCheck));
         audits.forEach(audit -> turns.add(new Turn(audit)));
         turns.add(new Turn(repair));
         turns.add(new Turn(uploads));
+        turns.add(new Turn(new LocalRetention(leader, tieredAudit, repair, services)));
         turns.add(new Turn(manifestBackup));
         turns.add(new Turn(new Expiry(leader, undo, manifestBackup, services.store())));
         turns.add(new Turn(new Sweep(leader, undo, services)));

@@ -86,18 +86,18 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
         return fresh;
     }
 
-    /** Forgets the objects that the log no longer needs, and keeps the records of the others on disk. Call it before each poll. */
+    /** Forgets the objects that the log no longer needs. Call it before each poll. */
     void refresh() {
         long start = leader.log().manifest().isEmpty()
                 ? Long.MAX_VALUE
                 : leader.log().logStartOffset();
         pending.headMap(start, true).clear();
         gone.headMap(start, true).clear();
-        leader.replica()
-                .retention()
-                .keepLocal(
-                        leader.term(),
-                        pending.isEmpty() ? Long.MAX_VALUE : first(pending).baseOffset());
+    }
+
+    /** The first offset that a repair has yet to read from the disk; {@code Long.MAX_VALUE} if there is none. */
+    long neededOffset() {
+        return pending.isEmpty() ? Long.MAX_VALUE : first(pending).baseOffset();
     }
 
     @Override

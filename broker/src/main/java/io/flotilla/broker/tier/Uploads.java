@@ -116,7 +116,6 @@ final class Uploads implements Job {
                     if (log().uploadOffset() >= stableOffset) {
                         waitingSinceMs = plannedMs;
                     }
-                    replica.retention().enforceLocalRetention();
                 });
     }
 

@@ -60,6 +60,11 @@ public record Rescue(Restore restore, String newName, boolean withDeleted) {
     /** Creates the topic, and waits until the brokers serve it. */
     public Restore.Result run(Topic source) {
         RescueTopicResponse response = ask(source, restore.options.dryRun());
+        if (response.tiered() && !source.own()) {
+            restore.warnings()
+                    .add("topic " + newName + " reads the objects of cluster " + source.clusterId()
+                            + ", which goes on deleting them if it still runs; in that case, run this command there");
+        }
         if (!restore.options.dryRun()) {
             restore.problems().addAll(new LeaderWait(restore.client, restore.progress).await(List.of(newName)));
             // Only a download finds corrupt objects.

@@ -25,6 +25,9 @@ public final class RestoreGuard {
         CLUSTER
     }
 
+    /** A topic at its retention expires records during any outage. Up to this share of them stops no restore. */
+    private static final double ROUTINE_EXPIRY = 0.1;
+
     private final Restore restore;
     private final KafkaClient client;
     private final Scope scope;
@@ -67,6 +70,7 @@ public final class RestoreGuard {
         }
         found.withoutAcls().forEach(finding -> add(RestoreRisk.NO_ACLS, finding));
         found.withoutState().forEach(finding -> add(RestoreRisk.NO_STATE, finding));
+        restore.warnings().addAll(found.skippedWork());
         Set<String> absent = Set.copyOf(found.absent());
         for (int i = 0; i < chosen.size(); i++) {
             Topic topic = chosen.get(i);
@@ -79,13 +83,17 @@ public final class RestoreGuard {
 
     private void inspectRetention(Topic topic) {
         DescribeSavedTopicResponse records = BackupSummary.describe(client, topic);
-        if (records.expired() > 0 && restore.options.keepExpired()) {
+        if (records.expired() == 0) {
+            return;
+        }
+        String finding = "topic %s: %d of %d offsets are past retention.ms"
+                .formatted(topic.name(), records.expired(), records.saved());
+        if (restore.options.keepExpired()) {
             restore.keepForever(topic);
-        } else if (records.expired() > 0) {
-            add(
-                    RestoreRisk.EXPIRED,
-                    "topic %s: %d of %d offsets are past retention.ms"
-                            .formatted(topic.name(), records.expired(), records.saved()));
+        } else if (records.expired() - records.overdue() > ROUTINE_EXPIRY * (records.saved() - records.overdue())) {
+            add(RestoreRisk.EXPIRED, finding);
+        } else {
+            restore.warnings().add(finding + ", and expire as usual");
         }
     }
 

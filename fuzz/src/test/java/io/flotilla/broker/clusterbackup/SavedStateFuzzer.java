@@ -48,11 +48,11 @@ public final class SavedStateFuzzer {
                 .map(record -> new SavedCluster.Entry(record.key(), record.value()))
                 .toList();
         SavedCluster.Topic topic =
-                new SavedCluster.Topic("t", id, 1, (short) 3, List.of(new SavedCluster.Config("a", "b")), true);
+                new SavedCluster.Topic("t", id, 1, (short) 3, List.of(new SavedCluster.Config("a", "b")), true, false);
         return List.of(
                 bytes(new SavedCluster(1, records, List.of(topic), List.of("folder/"), List.of("a link"))),
                 bytes(SavedOffsets.builder()
-                        .offsets(List.of(new SavedOffsets.Offset("g", id, 0, 1, "")))
+                        .offsets(List.of(new SavedOffsets.Offset("g", id, 0, 1, "", 0, "")))
                         .savedMs(1)
                         .build()),
                 bytes(SavedTopic.builder()

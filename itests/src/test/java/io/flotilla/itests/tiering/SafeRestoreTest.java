@@ -160,4 +160,31 @@ final class SafeRestoreTest {
         assertThat(clusters.start(1, Map.of()).failure("cluster restore"))
                 .containsSubsequence(id + "  newest record 2", "restored from " + id + ", and lacks 3 later records");
     }
+
+    @Test
+    @Tag("ci")
+    void routineExpirySkippedWorkAndBorrowedObjectsOnlyWarn() throws Exception {
+        Cli lost = clusters.start(1, Map.of());
+        fill(lost, "connect-offsets", "");
+        fill(lost, "tiered", " -c remote.storage.enable=true");
+        lost.out(
+                "topic create late -p 1 -c remote.storage.enable=true -c backup.enable=false -c remote.copy.lag.ms=60000");
+        lost.out("group seek app --create consumer --topic tiered --partition 0 --to-offset 1");
+        lost.out("cluster config set log.cleanup.paused=true");
+        lost.out("topic create busy -p 1 -c retention.ms=3600000");
+        try (var producer = new Clients(lost.bootstrap()).producer(Map.of())) {
+            producer.send(new ProducerRecord<>("busy", 0, System.currentTimeMillis() - 4_000_000, "key", "overdue"))
+                    .get();
+        }
+        Backup.await(lost);
+        lost.out("produce busy");
+        clusters.saveAndDestroy(lost);
+
+        Cli fresh = clusters.start(1, Map.of());
+        assertThat(fresh.run("topic restore tiered --as rescued").orFail().errors())
+                .contains("goes on deleting them");
+        assertThat(fresh.run("cluster restore --yes").orFail().errors())
+                .contains("busy: 1 of 4 offsets", "source connectors may skip", "topic late delayed")
+                .doesNotContain("0.4.0");
+    }
 }

@@ -240,7 +240,7 @@ final class ClusterRestoreTest {
         createJobs();
         loseDisk();
 
-        cli.out("cluster restore --yes");
+        assertThat(cli.run("cluster restore --yes").orFail().errors()).contains("groups may skip input");
         assertJobsResume();
     }
 

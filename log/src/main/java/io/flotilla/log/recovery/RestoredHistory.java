@@ -1,5 +1,7 @@
 package io.flotilla.log.recovery;
 
+import static java.util.Objects.requireNonNull;
+
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.remote.format.Piece;
 import io.flotilla.wire.record.BatchCursor;
@@ -65,6 +67,12 @@ public final class RestoredHistory {
             }
             timestamp = Math.max(timestamp, batch.maxTimestamp());
             openTerm(batch.partitionLeaderEpoch());
+            if (joined && wouldAbortCommitted(batch, batches)) {
+                end(List.of(requireNonNull(open.get(batch.producerId()))));
+                last.remove(batch.producerId());
+                skipTo(batch.nextOffset());
+                continue;
+            }
             log.append(batch);
             if (TransactionMarker.is(batch)) {
                 open.remove(batch.producerId());
@@ -77,7 +85,23 @@ public final class RestoredHistory {
         last.forEach((id, batch) -> open.put(id, new Open(id, batch.producerEpoch(), abortOffset(batch, batches))));
     }
 
-    private static long abortOffset(RecordBatch batch, Piece.Batches piece) {
+    /** A short gap may have had no offset left for a commit marker. The marker then replaces its producer's next aborted batch. */
+    private boolean wouldAbortCommitted(RecordBatch batch, Piece.Batches piece) {
+        Open earlier = open.get(batch.producerId());
+        if (earlier == null || earlier.abortOffset() != COMMITTED) {
+            return false;
+        }
+        return TransactionMarker.is(batch)
+                ? !TransactionMarker.parse(batch).commit()
+                : abortOffset(batch, piece) != COMMITTED;
+    }
+
+    private long abortOffset(RecordBatch batch, Piece.Batches piece) {
+        Open earlier = open.get(batch.producerId());
+        if (joined && earlier != null && earlier.abortOffset() != COMMITTED) {
+            // A later generation may have forgotten the abort.
+            return earlier.abortOffset();
+        }
         return piece.aborted().stream()
                 .filter(aborted -> aborted.producerId() == batch.producerId()
                         && aborted.firstOffset() <= batch.baseOffset()

@@ -14,12 +14,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps the revisions of a value under one prefix, its folder, each with a checksum and a format version. Blocks; thread-safe. */
 public final class Folders {
     /** The format version that this release writes and reads. */
     static final short VERSION = 0;
 
+    /** Starts the name of a revision from another history. It sorts first, so a restore reads it only if the folder has no other. */
+    static final String SUPERSEDED = "-superseded.";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
     private static final int MAGIC = 0x464c424b; // "FLBK"
     private static final int CHECKED_FROM = 8;
     private static final int HEADER_BYTES = CHECKED_FROM + Short.BYTES;
@@ -43,13 +49,27 @@ public final class Folders {
         return deleteBefore(folder, revision);
     }
 
+    /** Copies the revisions that are ahead of a leader's log to where no save deletes them. Call it before the leader's first save. */
+    public void keepAheadOf(String folder, Revision own) throws ObjectStoreException {
+        for (Listed object : listAll(folder)) {
+            String name = object.key().substring(folder.length());
+            if (own.isBehind(name) && object.size() >= HEADER_BYTES && object.size() <= MAX_BYTES) {
+                ByteBuf bytes = Unpooled.wrappedBuffer(store.get(object.key(), 0, (int) object.size()));
+                store.put(folder + SUPERSEDED + name, ObjectStore.Content.of(ByteBufUtil.getBytes(bytes)));
+                LOG.warn(
+                        "The object store has a newer state than the log, as after restoring a file copy. Keeping it as {}",
+                        folder + SUPERSEDED + name);
+            }
+        }
+    }
+
     /** Returns false if the folder has a later revision. */
     boolean deleteBefore(String folder, Revision revision) throws ObjectStoreException {
         String limit = folder + revision;
         List<Listed> revisions = store.list(folder, "").objects();
         List<String> earlier = revisions.stream()
                 .map(Listed::key)
-                .filter(key -> key.compareTo(limit) < 0)
+                .filter(key -> key.compareTo(limit) < 0 && !key.contains(SUPERSEDED))
                 .toList();
         if (!earlier.isEmpty()) {
             store.delete(earlier);
@@ -60,6 +80,7 @@ public final class Folders {
     /** The name of the newest revision; empty if that is missing or corrupt. */
     public Optional<String> intactRevision(String folder) throws ObjectStoreException {
         List<Listed> revisions = listAll(folder);
+        revisions.removeIf(listed -> listed.key().contains(SUPERSEDED));
         if (revisions.isEmpty()) {
             return Optional.empty();
         }

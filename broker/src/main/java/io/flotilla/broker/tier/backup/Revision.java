@@ -17,4 +17,9 @@ public record Revision(int term, long position) {
     public String toString() {
         return String.format(Locale.ROOT, "%010d-%020d", term, position);
     }
+
+    /** Whether the revision of this name has a later position, in whichever term. */
+    boolean isBehind(String name) {
+        return name.matches("\\d{10}-00\\d{18}") && Long.parseLong(name.substring(name.indexOf('-') + 1)) > position;
+    }
 }

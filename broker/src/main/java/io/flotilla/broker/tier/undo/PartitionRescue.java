@@ -51,18 +51,34 @@ public final class PartitionRescue {
             // The objects of an ended backup look like an unfinished first copy, which would count as a problem.
             saved = new RestorePoint(saved.tiered(), saved.copy(), List.of());
         }
+        List<String> problems = new ArrayList<>(saved.problems());
         for (DeletedRange range : list.retain(wanted).ranges()) {
-            add(range.startOffset(), range.objects(), range.tiered(), range.epochs());
+            if (isLost(range)) {
+                // Its objects must not hide those that the leader has saved again.
+                problems.add("the store has lost the deleted records of offsets " + range.startOffset() + " to "
+                        + (range.endOffset() - 1));
+            } else {
+                add(range.startOffset(), range.objects(), range.tiered(), range.epochs());
+            }
         }
         if (objects.isEmpty()) {
-            return points.adopt(saved);
+            return points.adopt(new RestorePoint(saved.tiered(), saved.copy(), problems));
         }
         add(
                 saved.startOffset(),
                 saved.objects(),
                 !saved.isCopy(),
                 saved.tiered().manifest().epochs());
-        return points.adopt(joined(saved.problems()));
+        return points.adopt(joined(problems));
+    }
+
+    private boolean isLost(DeletedRange range) throws ObjectStoreException {
+        for (String key : range.keys().toList()) {
+            if (UndoList.exists(store, key)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Names the offsets that no object of a base holds. They were deleted before a leader could save them, or are missing. */

@@ -69,17 +69,24 @@ public record UndoList(List<DeletedRange> ranges) {
     public long lostUntilMs(ObjectStore store) throws ObjectStoreException {
         long lostMs = 0;
         for (DeletedRange range : ranges) {
-            try {
-                store.get(range.keys().reduce((older, newer) -> newer).orElseThrow(), 0, 1);
+            if (exists(store, range.keys().reduce((older, newer) -> newer).orElseThrow())) {
                 break;
-            } catch (ObjectStoreException e) {
-                if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
-                    throw e;
-                }
-                lostMs = range.deletedMs();
             }
+            lostMs = range.deletedMs();
         }
         return lostMs;
+    }
+
+    static boolean exists(ObjectStore store, String key) throws ObjectStoreException {
+        try {
+            store.get(key, 0, 1);
+            return true;
+        } catch (ObjectStoreException e) {
+            if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     public UndoList retain(Predicate<DeletedRange> kept) {
