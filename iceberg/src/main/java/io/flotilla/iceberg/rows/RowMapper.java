@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.avro.util.Utf8;
 import org.apache.iceberg.Table;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +51,8 @@ final class RowMapper {
     private final boolean changesTable;
     /** Unknown ids are not cached: a later record may use one that has been registered since. */
     private final Map<SchemaId, Source> sources = new HashMap<>();
-    /** All are bound to the schema of {@link #layout}. Empty if a foreign type needs new columns. */
-    private final IdentityHashMap<DataType, Optional<ColumnBinding>> bindings = new IdentityHashMap<>();
+    /** All are bound to the schema of {@link #layout}. */
+    private final IdentityHashMap<DataType, ColumnBinding> bindings = new IdentityHashMap<>();
 
     private TableLayout layout;
     /** Null until a value needs it. */
@@ -111,8 +110,7 @@ final class RowMapper {
             source = source(id);
             TypedValue decoded = payload.read(source.reader());
             Object fields = fields(decoded);
-            ColumnBinding binding =
-                    binding(decoded, source.foreign()).orElseThrow(() -> new InvalidDataException(FOREIGN));
+            ColumnBinding binding = binding(decoded, source.foreign());
             Row row = binding.toRow(fields);
             layout.setMetadata(row, partition, record, source.id());
             if (decoded.name() != null && !source.foreign()) {
@@ -150,21 +148,21 @@ final class RowMapper {
         return source;
     }
 
-    private Optional<ColumnBinding> binding(TypedValue decoded, boolean foreign) {
+    private ColumnBinding binding(TypedValue decoded, boolean foreign) {
         DataType type = decoded.type();
-        Optional<ColumnBinding> known = bindings.get(type);
+        ColumnBinding known = bindings.get(type);
         if (known != null) {
             return known;
         }
         DataType.Struct struct = type instanceof DataType.Struct own
                 ? own
                 : new DataType.Struct(List.of(new DataType.Field(LONE_FIELD, type)));
-        Optional<ColumnBinding> binding = Optional.empty();
+        String whyMissing = FOREIGN;
         // Schemas share the instances of scalar types, which have no names to reveal.
         if (!foreign || type instanceof DataType.Scalar || SchemaEvolution.hasColumns(layout.tableSchema(), struct)) {
-            String whyMissing = changesTable ? evolve(struct, decoded.name() != null) : null;
-            binding = Optional.of(new ColumnBinding(struct, layout.tableSchema(), whyMissing));
+            whyMissing = changesTable ? evolve(struct, decoded.name() != null) : null;
         }
+        ColumnBinding binding = new ColumnBinding(struct, layout.tableSchema(), whyMissing);
         bindings.put(type, binding);
         return binding;
     }

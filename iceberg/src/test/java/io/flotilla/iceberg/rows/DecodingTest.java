@@ -77,16 +77,17 @@ class DecodingTest {
     @Test
     void aForeignSchemaFillsExistingColumnsButRevealsNoName() throws Exception {
         SchemaId known = table.avro("{'name':'a','type':'int'}");
-        SchemaId secret = table.avro("{'name':'salary','type':'int'}");
+        SchemaId secret = table.avro("{'name':'a','type':'int'},{'name':'salary','type':'int'}");
         table.add(known, "{'a':1}");
         table.values();
         table.foreign.addAll(List.of(known, secret));
         table.add(known, "{'a':2}");
-        table.add(secret, "{'salary':3}");
+        table.add(secret, "{'a':3,'salary':4}");
         table.add(0, secret.frame(hex("")));
         assertThat(table.values()).startsWith("1", "2").elements(2, 3).allSatisfy(row -> assertThat(row)
                 .contains("another topic's subject")
                 .doesNotContain("salary"));
+        assertThat(table.values().get(2)).startsWith("3");
         assertThat(table.columns()).isEqualTo("a: int");
         assertThat(table.recordTypes()).containsExactly("R", null, null, null);
     }
