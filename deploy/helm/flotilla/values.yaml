@@ -69,15 +69,34 @@ auth:
   admin: admin
   # Whether other users need ACLs.
   acls: true
+  # The rights of clients without a login. Required if ACLs are on and a listener has no login.
+  #   acls:      those that ACLs give to User:ANONYMOUS
+  #   superUser: all
+  anonymous: ""
+
+# The listener on port 9092, for clients inside Kubernetes and for replication.
+internal:
+  # PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. Empty: TLS if tls has a Secret, and SASL if auth has one.
+  protocol: ""
 
 # Access from outside Kubernetes, through one Service for each broker and one to bootstrap.
 external:
   enabled: false
-  # NodePort or LoadBalancer.
+  # LoadBalancer or NodePort; or, behind one gateway, TLSRoute (Gateway API) or ClusterIP (you write the routes).
   type: LoadBalancer
+  # As internal.protocol.
+  protocol: ""
+  # A certificate for this listener alone: keys tls.crt and tls.key. Empty: the one in tls.secretName.
+  tlsSecretName: ""
   # The name that a broker advertises, in which {id} stands for its id: broker-{id}.example.com.
   # Empty, with NodePort: its node's IP address.
   host: ""
+  # Required for TLSRoute and ClusterIP: the gateway's port, which all brokers advertise.
+  advertisedPort: 0
+  # Required for TLSRoute: the name at which clients bootstrap, and the Gateway's listener in Passthrough mode.
+  bootstrapHost: ""
+  parentRefs: []
+  #  - {name: edge, namespace: gateways, sectionName: kafka}
   nodePorts:
     bootstrap: 31090
     # Broker N gets this port plus N.
@@ -91,6 +110,16 @@ external:
   # Whether to expose brokers that lack TLS or a login.
   allowInsecure: false
 
+# Limits who may connect to the brokers. Each list holds NetworkPolicy peers, such as {podSelector: {matchLabels: {app: shop}}}.
+networkPolicy:
+  enabled: false
+  # An empty list admits only the brokers themselves. `internal` includes the schema registry.
+  internal: []
+  console: []
+  metrics: []
+  # An empty list admits every address.
+  external: []
+
 console:
   # With tls and auth it gets a Service. Otherwise it listens on the pod's loopback, for kubectl port-forward.
   enabled: false
@@ -99,7 +128,7 @@ console:
   allowedHosts: []
 
 schemaRegistry:
-  # Serves it on port 8081 of the clients' Service, with the listeners' TLS and users. Without auth, any pod may change schemas.
+  # Serves it on port 8081 of the clients' Service, with the certificate of tls and the users of auth. Without auth, any pod may change schemas.
   enabled: false
 
 tieredStorage:

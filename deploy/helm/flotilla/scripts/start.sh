@@ -9,8 +9,9 @@ fail() {
 
 set_addresses() {
   export FLOTILLA_ADVERTISED_LISTENERS=INTERNAL://$POD_NAME.$POD_DOMAIN:9092
+  [[ -z ${ADMIN_PORT:-} ]] || FLOTILLA_ADVERTISED_LISTENERS+=,ADMIN://$POD_NAME.$POD_DOMAIN:$ADMIN_PORT
   [[ -n ${EXTERNAL_HOST:-} ]] || return 0
-  local host=${EXTERNAL_HOST//'{id}'/$FLOTILLA_NODE_ID} port=9094
+  local host=${EXTERNAL_HOST//'{id}'/$FLOTILLA_NODE_ID} port=${GATEWAY_PORT:-9094}
   [[ $host != *:* ]] || host="[$host]"
   [[ -z ${FIRST_NODE_PORT:-} ]] || port=$((FIRST_NODE_PORT + FLOTILLA_NODE_ID))
   FLOTILLA_ADVERTISED_LISTENERS+=,EXTERNAL://$host:$port

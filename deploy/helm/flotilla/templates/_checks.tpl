@@ -3,7 +3,7 @@
 {{- include "flotilla.checkBasics" . }}
 {{- include "flotilla.checkMemory" . }}
 {{- include "flotilla.checkProperties" . }}
-{{- include "flotilla.checkExternal" . }}
+{{- include "flotilla.checkListeners" . }}
 {{- include "flotilla.checkTieredStorage" . }}
 {{- include "flotilla.checkUpgrade" . }}
 {{- end }}
@@ -65,26 +65,6 @@
 {{- end }}
 {{- end }}
 
-{{- define "flotilla.checkExternal" -}}
-{{- $external := .Values.external }}
-{{- if $external.enabled }}
-  {{- $login := or .Values.auth.secretName (eq (get .Values.properties "ssl.client.auth" | toString) "required") }}
-  {{- if not (or (and .Values.tls.secretName $login) $external.allowInsecure) }}
-    {{- fail "external.enabled would expose brokers without TLS or without a login. Set tls.secretName and auth.secretName, or external.allowInsecure=true on a network that you trust." }}
-  {{- end }}
-  {{- if eq $external.type "LoadBalancer" }}
-    {{- if not (contains "{id}" $external.host) }}
-      {{- fail "Each broker's load balancer needs its own DNS name. Set external.host to a pattern such as broker-{id}.example.com." }}
-    {{- end }}
-  {{- else }}
-    {{- $offset := sub $external.nodePorts.bootstrap $external.nodePorts.first }}
-    {{- if and (ge $offset 0) (lt $offset (int64 .Values.replicas)) }}
-      {{- fail (printf "external.nodePorts.bootstrap is also the port of broker %d. Choose a port below external.nodePorts.first." $offset) }}
-    {{- end }}
-  {{- end }}
-{{- end }}
-{{- end }}
-
 {{- define "flotilla.checkTieredStorage" -}}
 {{- with .Values.tieredStorage }}
   {{- if and (not .url) (or .region .endpoint .secretName .claimName) }}
@@ -103,7 +83,7 @@
     {{- fail (printf "The cluster was founded with the voters %s. Set metadataVoters and clusterDomain back to match; the cluster moves votes by itself when brokers leave." $voters) }}
   {{- end }}
   {{- $protocol := dig "metadata" "annotations" "flotilla.io/protocol" "" . }}
-  {{- if and $protocol (ne $protocol (include "flotilla.protocol" $)) (ne $.Values.updateStrategy.type "OnDelete") }}
+  {{- if and $protocol (ne $protocol (include "flotilla.brokerProtocols" $)) (ne $.Values.updateStrategy.type "OnDelete") }}
     {{- fail (printf "The brokers speak %s, and a rolling update cannot change that. Set updateStrategy.type=OnDelete, upgrade, and delete all pods at once; the cluster is down until they are back." $protocol) }}
   {{- end }}
   {{- $decommissioned := toStrings $.Values.decommissioned }}

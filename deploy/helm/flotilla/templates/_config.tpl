@@ -1,9 +1,11 @@
 {{/* The properties that follow from the chart's values. scripts/start.sh adds those that differ from pod to pod. */}}
 {{- define "flotilla.chartProperties" -}}
-{{- $protocol := include "flotilla.protocol" . -}}
+{{- $adminPort := include "flotilla.adminPort" . -}}
 controller.quorum.voters={{ include "flotilla.voters" . }}
-listeners=INTERNAL://:9092{{ if .Values.external.enabled }},EXTERNAL://:9094{{ end }}
-listener.security.protocol.map=INTERNAL:{{ $protocol }},EXTERNAL:{{ $protocol }}
+{{- /* ADMIN precedes EXTERNAL, because the console and the schema registry take the first of the strictest listeners. */}}
+listeners=INTERNAL://:9092{{ with $adminPort }},ADMIN://:{{ . }}{{ end }}{{ if .Values.external.enabled }},EXTERNAL://:9094{{ end }}
+listener.security.protocol.map=INTERNAL:{{ include "flotilla.internalProtocol" . }},EXTERNAL:{{ include "flotilla.externalProtocol" . }}
+{{- if $adminPort }},ADMIN:{{ include "flotilla.defaultProtocol" . }}{{ end }}
 inter.broker.listener.name=INTERNAL
 metrics.listener=0.0.0.0:9644
 log.dirs=/var/lib/flotilla/data
@@ -12,11 +14,15 @@ ssl.keystore.location=/mnt/flotilla/tls/tls.crt
 ssl.key.location=/mnt/flotilla/tls/tls.key
 ssl.truststore.location=/mnt/flotilla/tls/ca.crt
 {{- end }}
+{{- if include "flotilla.externalTlsSecret" . }}
+listener.name.external.ssl.keystore.location=/mnt/flotilla/external-tls/tls.crt
+listener.name.external.ssl.key.location=/mnt/flotilla/external-tls/tls.key
+{{- end }}
 {{- if .Values.auth.secretName }}
 sasl.scram.initial.users.file=/mnt/flotilla/run/users
 {{- if .Values.auth.acls }}
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users=User:{{ .Values.auth.admin }}
+super.users=User:{{ .Values.auth.admin }}{{ if eq (toString .Values.auth.anonymous) "superUser" }};User:ANONYMOUS{{ end }}
 {{- end }}
 {{- end }}
 {{- if .Values.console.enabled }}
@@ -55,7 +61,7 @@ server.properties: |
   {{ $name }}={{ kindIs "string" $value | ternary $value (toJson $value) }}
   {{- end }}
 client.properties: |
-  security.protocol={{ include "flotilla.protocol" . }}
+  security.protocol={{ include "flotilla.defaultProtocol" . }}
   {{- if .Values.tls.secretName }}
   ssl.truststore.type=PEM
   ssl.truststore.location=/mnt/flotilla/tls/ca.crt

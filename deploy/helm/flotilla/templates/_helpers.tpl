@@ -28,11 +28,6 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{/* The security protocol of all listeners. */}}
-{{- define "flotilla.protocol" -}}
-{{ if .Values.auth.secretName }}SASL_{{ end }}{{ if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
-{{- end }}
-
 {{/* Depends on metadataVoters and never on replicas, so scaling changes no broker's configuration. */}}
 {{- define "flotilla.voters" -}}
 {{- range $id := until (int .Values.metadataVoters) -}}

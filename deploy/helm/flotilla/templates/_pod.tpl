@@ -52,6 +52,9 @@ spec:
       ports:
         - {name: kafka, containerPort: 9092}
         - {name: metrics, containerPort: 9644}
+        {{- with include "flotilla.adminPort" . }}
+        - {name: admin, containerPort: {{ . }}}
+        {{- end }}
         {{- if .Values.external.enabled }}
         - {name: external, containerPort: 9094}
         {{- end }}
@@ -140,7 +143,11 @@ affinity:
 - name: FLOTILLA_HEAP
   value: {{ .Values.heap | quote }}
 - name: FLOTILLA_BOOTSTRAP
-  value: "$(POD_NAME).$(POD_DOMAIN):9092"
+  value: "$(POD_NAME).$(POD_DOMAIN):{{ include "flotilla.adminPort" . | default 9092 }}"
+{{- with include "flotilla.adminPort" . }}
+- name: ADMIN_PORT
+  value: {{ quote . }}
+{{- end }}
 - name: FLOTILLA_COMMAND_CONFIG
   value: /mnt/flotilla/run/client.properties
 {{- with .Values.jvmOptions }}
@@ -171,6 +178,9 @@ affinity:
 {{- if eq .Values.external.type "NodePort" }}
 - name: FIRST_NODE_PORT
   value: {{ .Values.external.nodePorts.first | quote }}
+{{- else if include "flotilla.hasGateway" . }}
+- name: GATEWAY_PORT
+  value: {{ .Values.external.advertisedPort | quote }}
 {{- end }}
 {{- end }}
 {{- with $secret := .Values.tieredStorage.secretName }}
@@ -195,6 +205,9 @@ affinity:
 {{- end }}
 {{- if .Values.tls.secretName }}
 - {name: tls, mountPath: /mnt/flotilla/tls, readOnly: true}
+{{- end }}
+{{- if include "flotilla.externalTlsSecret" . }}
+- {name: external-tls, mountPath: /mnt/flotilla/external-tls, readOnly: true}
 {{- end }}
 {{- if .Values.auth.secretName }}
 - {name: users, mountPath: /mnt/flotilla/users, readOnly: true}
@@ -235,6 +248,10 @@ affinity:
 {{- end }}
 {{- with .Values.tls.secretName }}
 - name: tls
+  secret: {secretName: {{ quote . }}, defaultMode: 0440}
+{{- end }}
+{{- with include "flotilla.externalTlsSecret" . }}
+- name: external-tls
   secret: {secretName: {{ quote . }}, defaultMode: 0440}
 {{- end }}
 {{- with .Values.auth.secretName }}

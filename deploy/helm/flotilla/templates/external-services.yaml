@@ -13,8 +13,12 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
+  {{- if include "flotilla.hasGateway" .root }}
+  type: ClusterIP
+  {{- else }}
   type: {{ $external.type }}
   externalTrafficPolicy: {{ $external.trafficPolicy }}
+  {{- end }}
   {{- if and (eq $external.type "LoadBalancer") $external.loadBalancerSourceRanges }}
   loadBalancerSourceRanges:
     {{- toYaml $external.loadBalancerSourceRanges | nindent 4 }}

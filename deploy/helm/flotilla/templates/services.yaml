@@ -17,6 +17,9 @@ spec:
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: metrics, port: 9644, targetPort: metrics}
+    {{- with include "flotilla.adminPort" . }}
+    - {name: admin, port: {{ . }}, targetPort: admin}
+    {{- end }}
 ---
 # For bootstrap.servers: any ready broker.
 apiVersion: v1

@@ -9,7 +9,7 @@ metadata:
     {{- include "flotilla.labels" . | nindent 4 }}
   annotations:
     flotilla.io/voters: {{ include "flotilla.voters" . | quote }}
-    flotilla.io/protocol: {{ include "flotilla.protocol" . }}
+    flotilla.io/protocol: {{ include "flotilla.brokerProtocols" . }}
     flotilla.io/zone-skew: {{ include "flotilla.zoneSkew" . | quote }}
     flotilla.io/rollout: {{ include "flotilla.rollout" . | quote }}
 spec:

@@ -30,8 +30,13 @@ record Chart(Path directory, String kubernetesVersion) {
 
     /** The chart of the previous release, out of the repository's history. */
     static Path previous() {
-        Path directory = TestDirectory.empty("helm-previous");
-        String script = "git -C .. archive 5d4df9e1:deploy/helm/flotilla | tar -x -C \"$0\"";
+        return at("5d4df9e1");
+    }
+
+    /** Returns a copy of the chart as it was at a commit. */
+    static Path at(String commit) {
+        Path directory = TestDirectory.empty("helm-" + commit);
+        String script = "git -C .. archive " + commit + ":deploy/helm/flotilla | tar -x -C \"$0\"";
         assumeTrue(
                 Command.of("bash", "-c", script, directory.toString()).works(),
                 "this test needs the repository's history");
@@ -56,8 +61,10 @@ record Chart(Path directory, String kubernetesVersion) {
         return new Chart(copy, kubernetesVersion);
     }
 
-    Manifest render(String values) throws IOException {
-        return Manifest.parse(helm("template flotilla", values).orFail().output());
+    Manifest render(String values, String... flags) throws IOException {
+        return Manifest.parse(helm("template flotilla " + String.join(" ", flags), values)
+                .orFail()
+                .output());
     }
 
     /** Returns why the chart refuses the values. */

@@ -55,7 +55,12 @@ class ChartTest {
                 .results()
                 .map(match -> match.group(1))
                 .toList();
-        assertThat(chart.render(String.join("", examples)).all("Service")).hasSize(7);
+        String values = "";
+        for (String example : examples) {
+            values += example;
+            chart.render(values);
+        }
+        assertThat(chart.render(values).all("Service")).hasSize(7);
     }
 
     @Test

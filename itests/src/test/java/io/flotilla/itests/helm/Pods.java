@@ -25,8 +25,12 @@ import java.util.concurrent.TimeUnit;
  * A hosts file stands in for DNS.
  */
 final class Pods implements AutoCloseable {
+    /** The address of programs that run {@link #outside} the pods. */
+    static final String OUTSIDE = "10.0.0.1";
+
     private static final String JAVA_HOME = System.getProperty("java.home");
-    private static final String SWITCH = "ip link add bridge up type bridge && ip address add 10.0.0.1/24 dev bridge";
+    private static final String SWITCH =
+            "ip link set lo up && ip link add bridge up type bridge && ip address add " + OUTSIDE + "/24 dev bridge";
 
     private record Running(Pod pod, Process process) {}
 
@@ -166,6 +170,22 @@ final class Pods implements AutoCloseable {
         words.addAll(asContainerUser(pod(id)));
         words.addAll(List.of("bash", "-c", script));
         return Command.of(words.toArray(String[]::new)).run();
+    }
+
+    /** Returns the words that run a program beside the pods, with this machine's files and with its own {@code /etc/hosts}. */
+    String[] outside(Path hosts, String... program) {
+        List<String> words = enter(network);
+        words.addAll(List.of(
+                "unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", hosts.toString()));
+        words.addAll(List.of(program));
+        return words.toArray(String[]::new);
+    }
+
+    List<Pod> selectedBy(JsonNode service) {
+        return running.values().stream()
+                .map(Running::pod)
+                .filter(pod -> pod.isSelectedBy(service))
+                .toList();
     }
 
     Pod pod(int id) {
