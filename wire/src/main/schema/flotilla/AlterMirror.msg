@@ -3,8 +3,8 @@
 api 32080 AlterMirror versions 0 flexible 0+
 request
   link            string
-  action          int8             # 0 create, 1 update, 2 pause, 3 resume, 4 delete, 5 promote, 6 cancel a promotion, 7 fail over
-  topics          string? = null   # create, update: what to mirror; 5 to 7: which mirrors. Null: unchanged, or all
+  action          int8             # 0 create, 1 update, 2 pause, 3 resume, 4 delete, 5 promote, 6 cancel a promotion, 7 fail over, 8 hold a promotion
+  topics          string? = null   # create, update: what to mirror; 5 to 8: which mirrors. Null: unchanged, or all
   groups          string? = null   # create, update. Null: none, or unchanged. Empty: none
   acls            int8 = -1        # create, update: 1 copies ACLs, 0 does not. -1: 0, or unchanged
   bytesPerSecond  int64            # create, update: -1 for no limit. 0: no limit, or unchanged

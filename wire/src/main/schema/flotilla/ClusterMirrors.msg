@@ -24,3 +24,4 @@ data ClusterMirrorTopicRecord versions 0 flexible 0+
   partitions      int32        # how many are mirrors; later ones of a promoted topic are ordinary
   adoptedAt       []int64      # for an existing topic, the offset at which each partition must end; empty for a new one
   allowsSplitGroups bool tag 0 # its promotion goes on although a group has worked on both clusters. Since format version 5
+  held            bool tag 1   # it stays draining until an operator promotes it again. Since format version 6

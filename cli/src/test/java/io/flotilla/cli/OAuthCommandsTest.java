@@ -1,7 +1,11 @@
 package io.flotilla.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.cli.mirror.OneBroker;
 import io.flotilla.cli.oauth.FakeIssuer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +14,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -165,5 +170,34 @@ class OAuthCommandsTest extends CommandFixture {
 
         run(0, "profile create work --force" + config(PERSON));
         assertThat(run(1, "acl list --profile work")).contains("is not logged in");
+    }
+
+    @Test
+    void aLinksConnectionsShareOneTokenAndNoRequestCanRedirectIt() throws Exception {
+        String source = config(SERVICE);
+        String file = home.resolve("client.properties").toString();
+        run(0, "topic create linked --partitions 1" + source);
+        Map<String, String> links = Map.of("mirror.link.old.client.config", file);
+        try (OneBroker target = OneBroker.start(home.resolve("target"), "PLAINTEXT", links)) {
+            String here = " -b " + target.address();
+            issuer.errors.add("invalid_client");
+            assertThat(run(1, "mirror create old --topics linked" + here))
+                    .contains("Link old has no OAuth token", "client.secret");
+            run(0, "mirror create old --topics linked --groups .*" + here);
+            assertThat(issuer.posted).singleElement().asString().contains("billing:s3cret+");
+            assertThat(run(
+                            1,
+                            "cluster config set mirror.link.old.sasl.oauthbearer.token.endpoint.url=file:" + file
+                                    + here))
+                    .contains("token.endpoint.url");
+        }
+
+        Map<String, String> properties = new HashMap<>(links);
+        properties.put("node.id", "1");
+        assertThat(BrokerSettings.printable(BrokerConfig.of(properties)).toString())
+                .contains("billing")
+                .doesNotContain("s3cret");
+        properties.put("mirror.link.old.sasl.login.callback.handler.class", "com.example.Login");
+        assertThatThrownBy(() -> BrokerConfig.of(properties)).hasMessageContaining("loads no classes");
     }
 }

@@ -33,14 +33,16 @@ class SchemaImportTest {
 
     private void answer(HttpExchange exchange) throws IOException {
         String[] path = exchange.getRequestURI().getPath().split("/", -1);
-        String body =
-                switch (path.length) {
+        boolean hasMode = exchange.getRequestURI().getPath().equals("/mode/valid");
+        String body = hasMode
+                ? "{'mode':'READONLY'}"
+                : switch (path.length) {
                     case 4 ->
                         exchange.getRequestURI().toString().endsWith("deleted/versions?deleted=false") ? "[]" : "[1]";
                     case 5 -> versions.get(path[2]);
                     default -> "['" + String.join("','", versions.keySet()) + "']";
                 };
-        exchange.sendResponseHeaders(path[1].equals("subjects") ? 200 : 404, 0);
+        exchange.sendResponseHeaders(hasMode || path[1].equals("subjects") ? 200 : 404, 0);
         exchange.getResponseBody().write(body.replace('\'', '"').getBytes(UTF_8));
         exchange.close();
     }
@@ -68,6 +70,7 @@ class SchemaImportTest {
                             "Imported 1 version ",
                             "soft-deleted: 0",
                             "Skipped 6 versions",
+                            "warning: valid is read-only at the source",
                             "version 1 of custom (id 11)",
                             "mode is READWRITE");
             assertThat(run(0, "\"int\"", "schema register new -" + target)).contains("id 15");

@@ -6,6 +6,7 @@ import static io.flotilla.broker.config.properties.MirrorLinkProperties.SASL_MEC
 import static io.flotilla.broker.config.properties.MirrorLinkProperties.SECURITY_PROTOCOL;
 
 import io.flotilla.broker.config.listeners.TlsProperties;
+import io.flotilla.broker.config.properties.LinkOAuthProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
 import io.flotilla.broker.config.read.IgnoredSettings;
@@ -13,6 +14,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
 import io.flotilla.broker.config.read.PropertyFile.Entry;
 import io.flotilla.broker.config.read.UnreadableFileException;
+import io.flotilla.wire.handshake.SaslLogin;
 import io.flotilla.wire.sasl.KerberosLogin;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -89,6 +91,7 @@ final class LinkClientFile {
         Property<?> property = MirrorLinkProperties.find(prefix + name);
         return property != null
                 && !property.doc().startsWith(Property.NO_EFFECT)
+                && (!LinkOAuthProperties.contains(name) || text(SASL_MECHANISM).equalsIgnoreCase(SaslLogin.BEARER))
                 && (!name.startsWith("ssl.") || protocol.endsWith("SSL"))
                 && (!name.startsWith("sasl.") || protocol.startsWith("SASL"));
     }

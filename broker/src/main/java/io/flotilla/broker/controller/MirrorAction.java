@@ -15,7 +15,9 @@ public enum MirrorAction {
     DELETE(4),
     PROMOTE(5),
     CANCEL(6),
-    FAILOVER(7);
+    FAILOVER(7),
+    /** Starts a promotion, but opens no topic before {@link #PROMOTE}. */
+    HOLD_PROMOTION(8);
 
     private final byte code;
 

@@ -76,9 +76,14 @@ public final class MirrorLinkChanges {
                 yield names(unpromoted(name));
             }
             case DELETE -> delete(name);
-            case PROMOTE -> promote(existing(name), select(name, selected), request.allowSplitGroups());
+            case PROMOTE, HOLD_PROMOTION ->
+                promote(
+                        existing(name),
+                        select(name, selected),
+                        request.allowSplitGroups(),
+                        action == MirrorAction.HOLD_PROMOTION);
             case CANCEL -> cancel(select(name, selected));
-            case FAILOVER -> move(select(name, selected), MirrorStage.OPENING, false);
+            case FAILOVER -> move(select(name, selected), MirrorStage.OPENING, false, false);
             case CREATE, UPDATE -> throw new IllegalArgumentException(action + " needs the source's answers");
         });
     }
@@ -198,21 +203,29 @@ public final class MirrorLinkChanges {
         return names(left);
     }
 
-    private List<String> promote(MirrorLink link, List<MirrorTopic> topics, boolean allowSplitGroups) {
+    private List<String> promote(MirrorLink link, List<MirrorTopic> topics, boolean allowSplitGroups, boolean hold) {
+        if (hold && !state.features.allows(FormatGate.HELD_PROMOTIONS)) {
+            throw new Refusal(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Holding a promotion needs format version " + FormatGate.HELD_PROMOTIONS.since()
+                            + "; finish the upgrade, or stop the producers and promote");
+        }
         if (link.paused()) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, "Link " + link.name() + " is paused; resume it, or fail over");
         }
         return move(
                 topics,
                 MirrorStage.DRAINING,
-                allowSplitGroups && state.features.allows(FormatGate.SPLIT_MIRROR_GROUPS));
+                allowSplitGroups && state.features.allows(FormatGate.SPLIT_MIRROR_GROUPS),
+                hold);
     }
 
-    private List<String> move(List<MirrorTopic> topics, MirrorStage stage, boolean allowSplitGroups) {
+    private List<String> move(List<MirrorTopic> topics, MirrorStage stage, boolean allowSplitGroups, boolean hold) {
         for (MirrorTopic topic : topics) {
             MirrorTopic moved = topic.withStage(
                     topic.stage().compareTo(stage) < 0 ? stage : topic.stage(),
-                    allowSplitGroups || topic.allowsSplitGroups());
+                    allowSplitGroups || topic.allowsSplitGroups(),
+                    hold);
             if (!moved.equals(topic)) {
                 records.add(moved.toRecord());
             }
@@ -232,7 +245,7 @@ public final class MirrorLinkChanges {
                 .filter(topic -> topic.stage() == MirrorStage.DRAINING)
                 .toList();
         draining.forEach(topic ->
-                records.add(topic.withStage(MirrorStage.MIRRORING, false).toRecord()));
+                records.add(topic.withStage(MirrorStage.MIRRORING, false, false).toRecord()));
         long open = topics.stream().filter(topic -> !topic.stage().copies()).count();
         if (open == topics.size()) {
             throw new Refusal(

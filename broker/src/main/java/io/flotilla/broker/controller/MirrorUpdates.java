@@ -99,6 +99,7 @@ public final class MirrorUpdates {
                 MirrorStage.MIRRORING,
                 source.partitions(),
                 List.of(),
+                false,
                 false);
         CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
                 .name(source.name())

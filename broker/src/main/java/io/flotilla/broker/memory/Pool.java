@@ -27,6 +27,7 @@ public enum Pool {
     LOGINS(DIRECT, 16, 64, "The broker closes the oldest connections that have not authenticated."),
     LOG_CACHES(DIRECT, 16, 64, "Consumers at the end of a log read from its file."),
     RESPONSES(DIRECT, 48, 192, "The broker throttles fetches, and closes connections that do not read."),
+    MIRRORS(DIRECT, 0, 128, "Mirror links fetch less at a time. Look for a slow disk, or add direct memory."),
     /** Entries that followers have received and not yet written. A leader's unwritten entries are {@link #REQUESTS}. */
     REPLICATION(DIRECT, 64, 128, "Leaders send to this broker more slowly. Look for a slow disk.");
 

@@ -68,6 +68,23 @@ class MirrorChangesTest {
     }
 
     @Test
+    void aHoldWaitsForItsFormatStopsARoundUnderWayAndYieldsToAFailover() {
+        mirror("old", "orders");
+        assertThat(act(MirrorAction.HOLD_PROMOTION).errorMessage()).contains("format version 6");
+        var levels = FeatureLevels.INITIAL.with(Map.of(Feature.FORMAT, 6)).toRecord();
+        controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels)), 0));
+        act(MirrorAction.PROMOTE);
+        List<MirrorTopic> drained = List.of(orders());
+
+        act(MirrorAction.HOLD_PROMOTION);
+        controller.run(machine -> machine.mirrorUpdates().advance(drained));
+        assertThat(orders().held()).isTrue();
+
+        act(MirrorAction.FAILOVER);
+        assertThat(orders().stage()).isEqualTo(MirrorStage.OPENING);
+    }
+
+    @Test
     void aMirrorGetsAnOddFactorAndPartitionsOnlyFromItsSource() {
         mirror("old", "orders");
         var grow = CreatePartitionsRequest.builder()

@@ -178,7 +178,7 @@ class CopiedOffsetsTest {
     }
 
     private void stage(MirrorStage stage) {
-        write(new MirrorTopic(ID, "old", "source", ID, 1, stage, 1, List.of(), false).toRecord());
+        write(new MirrorTopic(ID, "old", "source", ID, 1, stage, 1, List.of(), false, false).toRecord());
     }
 
     private void write(Message record) {

@@ -122,6 +122,7 @@ final class RandomChanges {
                     (byte) random.nextInt(4),
                     topic.partitions(),
                     random.longs(random.nextInt(3), 0, 1000).boxed().toList(),
+                    random.nextBoolean(),
                     random.nextBoolean());
         }
         return random.nextInt(4) == 0

@@ -12,6 +12,7 @@ import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.mirror.Mirrors.Action;
 import io.flotilla.client.mirror.Mirrors.Selection;
 import io.flotilla.wire.message.AlterMirrorResponse;
+import io.flotilla.wire.message.DescribeMirrorsResponse.Hazard;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +54,14 @@ final class PromoteCommand implements Callable<Integer> {
             description = "Promote although a group has worked on both clusters, and so processes records twice.")
     private boolean allowSplitGroups;
 
+    @Option(names = "--without-state", description = "Promote although a Streams group lacks state topics.")
+    private boolean withoutState;
+
+    @Option(
+            names = "--hold",
+            description = "Let producers move here and retry, but open no topic until you promote again.")
+    private boolean hold;
+
     @Option(names = "--cancel", description = "Cancel a promotion that still waits for the source.")
     private boolean cancel;
 
@@ -65,8 +74,9 @@ final class PromoteCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Usage usage = new Usage(spec);
-        usage.requireAtMostOne("--cancel", "--no-wait", "--timeout-ms");
+        usage.requireAtMostOne("--cancel", "--hold", "--no-wait", "--timeout-ms");
         usage.requireAtMostOne("--cancel", "--allow-split-groups");
+        usage.requireAtMostOne("--cancel", "--without-state");
         usage.requirePositive("--timeout-ms", timeoutMs, Integer.MAX_VALUE);
         try (KafkaClient client = cluster.connect()) {
             Mirrors mirrors = new Mirrors(client);
@@ -89,7 +99,8 @@ final class PromoteCommand implements Callable<Integer> {
     }
 
     private void promote(Mirrors mirrors) throws InterruptedException {
-        Action action = allowSplitGroups ? Action.PROMOTE_WITH_SPLIT_GROUPS : Action.PROMOTE;
+        Action opening = allowSplitGroups ? Action.PROMOTE_WITH_SPLIT_GROUPS : Action.PROMOTE;
+        Action action = hold ? Action.HOLD_PROMOTION : opening;
         // The dry run has the link read its source, so the status after it is current.
         AlterMirrorResponse plan = mirrors.alter(name, action, Selection.ofTopics(topics), true);
         MirrorCommand.warn(spec, plan);
@@ -97,11 +108,15 @@ final class PromoteCommand implements Callable<Integer> {
         if (yes) {
             refuseSplitGroups(before.link(name), plan.topics());
             before.link(name).hazards().forEach(hazard -> MirrorCommand.warn(spec, hazard.message()));
+            refuseMissingState(before.link(name), plan.topics());
             plan = mirrors.alter(name, action, Selection.ofTopics(topics), false);
         }
         List<String> covered = before.unpromoted(plan.topics());
         if (covered.isEmpty()) {
             out().println("These topics are promoted already.");
+        } else if (yes && hold) {
+            out().println("Holding the promotion of " + StatusFormat.some(covered));
+            out().println("Move the producers, then repeat the command without --hold before their retries end.");
         } else if (yes) {
             follow(mirrors, covered);
         } else {
@@ -119,6 +134,16 @@ final class PromoteCommand implements Callable<Integer> {
         }
     }
 
+    private void refuseMissingState(MirrorLink link, List<String> promoted) {
+        List<String> groups =
+                link.groupsWithoutState(promoted).stream().map(Hazard::name).toList();
+        if (!withoutState && !groups.isEmpty()) {
+            throw new CommandException(
+                    "nothing was promoted, because Streams groups lack state topics: " + StatusFormat.some(groups)
+                            + "\nMirror those topics first. If the groups do not need them, add --without-state.");
+        }
+    }
+
     private void preview(MirrorStatus status, List<String> covered) {
         new StatusFormat(out(), System.currentTimeMillis())
                 .print(List.of(status.link(name).only(covered)), false);
@@ -133,6 +158,9 @@ final class PromoteCommand implements Callable<Integer> {
         String armed = "The promotion stays armed. Repeat the command to wait for it, or add --cancel.";
         out().println("Armed the promotion of " + StatusFormat.some(covered));
         if (noWait) {
+            MirrorCommand.warn(
+                    spec,
+                    "a topic opens at its first pause at the source; if producers still write there, use --hold instead");
             out().println("Follow it with: flotilla mirror status " + name);
             return;
         }

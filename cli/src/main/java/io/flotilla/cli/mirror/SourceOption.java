@@ -89,11 +89,6 @@ final class SourceOption {
                 ? ClientSecurity.PLAINTEXT
                 : new CommandConfig(config)
                         .security(warning -> spec.commandLine().getErr().println("warning: " + warning));
-        if (security.login() != null && security.login().tokens() != null) {
-            spec.commandLine()
-                    .getErr()
-                    .println("warning: a mirror link cannot log in with OAuth; give it another login at the source");
-        }
         try {
             return admitted(KafkaClient.connect(address, security, TIMEOUT_MS, failure -> false));
         } catch (IllegalArgumentException e) {

@@ -149,6 +149,11 @@ record StatusFormat(PrintWriter out, long nowMs) {
             line("Group offsets were last copied %s; consumers may read records again."
                     .formatted(link.lastSyncMs() == null ? "at an unknown time" : ago(link.lastSyncMs())));
         }
+        if (link.lastSyncMs() == null) {
+            line(
+                    "The metadata leader has not reached the source, so it cannot name split groups or missing topics and settings.");
+        }
+        limited(link.warnings().stream().map(warning -> "Warning: " + warning).toList());
     }
 
     private @Nullable String ago(@Nullable Long thenMs) {

@@ -54,7 +54,7 @@ public final class ServiceLogin {
             require(
                     properties.get(name).isEmpty()
                             || KNOWN_CLASSES.matcher(properties.get(name)).matches(),
-                    name + ": this command loads no classes; it supports client credentials and token files");
+                    name + ": Flotilla loads no classes; it supports client credentials and token files");
         }
         URI url = endpoint();
         return new RenewingToken(

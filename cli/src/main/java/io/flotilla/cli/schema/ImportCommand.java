@@ -9,6 +9,7 @@ import io.flotilla.cli.output.ProgressLine;
 import io.flotilla.cli.output.TerminalWriter;
 import io.flotilla.client.Amounts;
 import io.flotilla.schemas.client.RegistryClient;
+import io.flotilla.schemas.client.RegistryException;
 import io.flotilla.schemas.client.SchemaImport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -80,8 +81,22 @@ final class ImportCommand extends RegistryCommand {
                 run(work);
             }
         }
+        warnOfModes(work, err);
         print(work.summary(), work.skipped(), target.mode(""));
         return work.skipped().isEmpty() ? 0 : 1;
+    }
+
+    private static void warnOfModes(SchemaImport work, PrintWriter err) {
+        try {
+            for (String scope : work.readOnlyAtSource()) {
+                err.printf(
+                        "warning: %s is read-only at the source, but not here; after the last import, set that with `flotilla schema mode`%n",
+                        scope.isEmpty() ? "the registry" : Escapes.line(scope));
+            }
+        } catch (RegistryException e) {
+            err.println("warning: cannot compare the modes, which an import does not copy: "
+                    + Escapes.line(String.valueOf(e.getMessage())));
+        }
     }
 
     /** Ctrl-C waits until the import has restored the mode. */

@@ -40,11 +40,17 @@ class MovingGroupsTest {
                 "100",
                 "mirror.promotion.quiet.ms",
                 "100"));
+        String address = OneBroker.freeAddress();
+        properties.put("mirror.link.back.bootstrap.servers", address);
+        properties.put("schema.registry.listener", OneBroker.freeAddress());
         there = OneBroker.start(dir.resolve("there"), "PLAINTEXT", properties);
+        properties.remove("schema.registry.listener");
         Path file = Files.writeString(dir.resolve("old.properties"), "bootstrap.servers=" + there.address());
-        List.of("a", "b", "c", "d", "e")
+        List.of("a", "b", "c", "d", "e", "f", "g", "h")
                 .forEach(link -> properties.put("mirror.link." + link + ".client.config", file.toString()));
-        here = OneBroker.start(dir.resolve("here"), "PLAINTEXT", properties);
+        // The smallest pool, which a single fetch fills.
+        properties.put("memory.mirrors.max.bytes", "1048576");
+        here = OneBroker.start(dir.resolve("here"), "PLAINTEXT", address, properties);
     }
 
     @AfterAll
@@ -59,6 +65,7 @@ class MovingGroupsTest {
         assertThat(run(1, here, "mirror promote a --yes"))
                 .contains("group a-app has worked on both", "--allow-split-groups");
         assertThat(run(3, here, "cluster health")).contains("both clusters: a-app");
+        assertThat(run(0, here, "mirror failover a")).contains("group a-app has worked on both");
 
         // As if the promotion had been armed before the group split.
         try (KafkaClient client = KafkaClient.connect(here.address(), 30_000)) {
@@ -111,11 +118,12 @@ class MovingGroupsTest {
         await("mirror status d", "caught up");
         assertThat(run(0, here, "mirror promote d")).contains(advice).doesNotContain("still active");
 
+        run(1, here, "mirror promote d --yes");
         assertThat(run(0, here, "mirror update d --topics " + all)).doesNotContain("warning");
         joinAtSource("d-app");
         assertThat(run(0, here, "mirror promote d"))
                 .contains("group d-app is still active")
-                .doesNotContain("leaves out");
+                .doesNotContain("leaves out", "its state");
     }
 
     @Test
@@ -139,6 +147,50 @@ class MovingGroupsTest {
         run(0, there, "group alter e-app -c share.isolation.level=read_uncommitted");
         await("mirror status e", "read_uncommitted: this cluster uses the group");
         assertThat(run(0, here, "export --scope e-")).contains("read_committed");
+    }
+
+    @Test
+    void missingStateStopsOnlyThePromotionOfItsGroupsTopics() {
+        create("f-app-sums-changelog");
+        // A topic of the same name is no copy.
+        run(0, here, "topic create f-app-sums-changelog --partitions 1");
+        mirror("f");
+
+        assertThat(run(1, here, "mirror promote f --yes --allow-split-groups"))
+                .contains("its state in f-app-sums-changelog", "--without-state");
+        assertThat(run(0, here, "mirror status f")).containsPattern("f-in +mirroring");
+        run(0, here, "mirror promote f --yes --topics f-out");
+        run(0, here, "mirror promote f --yes --hold --without-state");
+        assertThat(run(0, here, "mirror promote f --yes")).contains("Promoted 1 topic");
+    }
+
+    @Test
+    void aHeldPromotionCopiesWhatFollowsAPause() {
+        mirror("g");
+        run(0, here, "mirror promote g --yes --hold");
+        await("mirror status g", "Promotion of g-out: is held");
+        run(0, there, "produce g-out");
+
+        run(0, here, "mirror promote g --yes");
+        assertThat(run(0, here, "consume g-out --from-beginning --until-end")).contains("x\ny\nz\nx\ny\nz\n");
+    }
+
+    @Test
+    void aStandbyNamesTheSettingsThatItLacksAndTheOldPrimaryItsOldGroups() {
+        mirror("h");
+        run(0, there, "topic alter h-out -c schema.validation.mode=payload");
+        String missing = "topic h-out lacks the source's schema.validation.mode=payload";
+        assertThat(run(0, here, "mirror promote h")).contains(missing);
+        assertThat(run(0, here, "mirror failover h --yes")).contains(missing);
+        run(0, here, "mirror delete h");
+        commit(here, "h", 3);
+
+        assertThat(run(0, there, "mirror create back --topics h-.* --groups h-.*"))
+                .contains("would repeat records: h-app");
+        assertThat(run(1, there, "mirror promote back --yes")).contains("group h-app has worked on both");
+        run(0, there, "group delete h-app");
+        run(0, there, "mirror promote back --yes");
+        assertThat(run(0, there, "group describe h-app")).containsPattern("h-in +0 +3 ");
     }
 
     private static void mirror(String link) {

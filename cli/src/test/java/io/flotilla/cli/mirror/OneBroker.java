@@ -13,7 +13,11 @@ import java.util.concurrent.TimeUnit;
 /** A cluster of one broker in this process. */
 public record OneBroker(Broker broker, String address) implements AutoCloseable {
     public static OneBroker start(Path directory, String protocol, Map<String, String> settings) throws Exception {
-        String address = freeAddress();
+        return start(directory, protocol, freeAddress(), settings);
+    }
+
+    static OneBroker start(Path directory, String protocol, String address, Map<String, String> settings)
+            throws Exception {
         Map<String, String> properties = new HashMap<>(settings);
         properties.put("node.id", "1");
         properties.put("log.dirs", directory.toString());

@@ -106,8 +106,22 @@ public record MirrorLink(
         topics.stream()
                 .filter(topic -> topic.stage() == MirrorStage.DRAINING)
                 .forEach(topic -> affected.add(topic.name()));
+        return hazardsFor("split_group", affected);
+    }
+
+    /** Returns the Streams groups that lack state topics, and need one of these topics whose promotion has not begun. */
+    public List<Hazard> groupsWithoutState(List<String> promoted) {
+        Set<String> affected = new HashSet<>(promoted);
+        topics.stream()
+                .filter(topic -> topic.stage() != MirrorStage.MIRRORING)
+                .forEach(topic -> affected.remove(topic.name()));
+        return hazardsFor("missing_state", affected);
+    }
+
+    private List<Hazard> hazardsFor(String kind, Set<String> affected) {
         return hazards.stream()
-                .filter(hazard -> hazard.topics().stream().anyMatch(affected::contains))
+                .filter(hazard ->
+                        hazard.kind().equals(kind) && hazard.topics().stream().anyMatch(affected::contains))
                 .toList();
     }
 

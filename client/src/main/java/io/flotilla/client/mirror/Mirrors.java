@@ -42,7 +42,9 @@ public final class Mirrors {
         /** Promotes also if a group has worked on both clusters. */
         PROMOTE_WITH_SPLIT_GROUPS(5, "promoting the topics of"),
         CANCEL_PROMOTION(6, "cancelling the promotion of"),
-        FAIL_OVER(7, "failing over the topics of");
+        FAIL_OVER(7, "failing over the topics of"),
+        /** Starts a promotion, but opens no topic before {@link #PROMOTE}. */
+        HOLD_PROMOTION(8, "holding the promotion of");
 
         private final byte code;
         private final String doing;

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -36,17 +37,19 @@ import org.openqa.selenium.chromium.HasCdp;
 /** Runs the manual's recipe for single sign-on, with only its addresses and paths replaced. The realm signs with EdDSA. */
 @Tag("full")
 final class KeycloakTest {
-    private static final String REALM =
-            """
-            {"realm": "main", "enabled": true, "accessTokenLifespan": 12, "defaultSignatureAlgorithm": "EdDSA", "revokeRefreshToken": true,
+    private static final long TOKEN_SECONDS = 12;
+    private static final String REALM = """
+            {"realm": "main", "enabled": true, "accessTokenLifespan": %d, "defaultSignatureAlgorithm": "EdDSA", "revokeRefreshToken": true,
              "groups": [{"name": "interns"}, {"name": "sales", "subGroups": [{"id": "analysts", "name": "analysts"}]}],
-             "users": [%s, %s, %s]}""".formatted(user("alice", "/sales/analysts"), user("ian", "/sales/analysts", "/interns"), user("admin"));
+             "users": [%s, %s, %s]}""".formatted(
+            TOKEN_SECONDS, user("alice", "/sales/analysts"), user("ian", "/sales/analysts", "/interns"), user("admin"));
 
     private static Path dir;
     private static Keycloak keycloak;
     private static BrokerProcess broker;
     private static Browser browser;
     private static String console;
+    private static Account admin;
 
     @BeforeAll
     static void followTheRecipe() throws Exception {
@@ -63,15 +66,15 @@ final class KeycloakTest {
         keycloak.administer(
                 "CONSOLE_SECRET=CONSOLE_SECRET SERVICE_SECRET=SERVICE_SECRET\n" + recipe("Set up Keycloak", 0));
 
-        Account admin = Account.create("admin", broker.site().address(), dir);
-        startBroker(admin);
+        admin = Account.create("admin", broker.site().address(), dir);
+        startBroker();
         Await.untilAsserted(() -> admin.cli().out("topic list"));
         admin.cli().out("topic create orders --partitions 1");
         admin.cli().reading("first-order\n").out("produce orders");
         recipe("Set up the brokers", 2).lines().forEach(line -> admin.cli().out(line.replaceFirst("flotilla ", "")));
     }
 
-    private static void startBroker(Account admin) throws IOException {
+    private static void startBroker() throws IOException {
         Map<String, String> properties = properties(recipe("Set up the brokers", 0));
         properties.put("node.id", "1");
         properties.put("log.dirs", broker.data().toString());
@@ -161,6 +164,60 @@ final class KeycloakTest {
         } finally {
             System.clearProperty(allowedUrls);
         }
+    }
+
+    @Test
+    void aLinkKeepsCopyingWhileItsTokensExpire() throws Exception {
+        Path file = Files.writeString(dir.resolve("link.properties"), recipe("Log in as a service", 0));
+        admin.cli().out("topic create ticks --partitions 1");
+        admin.cli()
+                .out("acl create --user sso:service-account-billing --operation read,describe_configs --topic ticks");
+        Command.Result check = flotilla("mirror check --source " + broker.site().address() + " --source-config " + file)
+                .run();
+        assertThat(String.join("\n", check.lines()))
+                .as(check.errors())
+                .contains("UNCHECKED")
+                .doesNotContain("PROBLEM");
+
+        BrokerProcess target = startWithLink(file);
+        try {
+            Await.until("the target is ready", target::isReady);
+            Cli here = new Cli(target.site().address(), "");
+            here.out("mirror create old --topics ticks");
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3 * TOKEN_SECONDS);
+            StringBuilder sent = new StringBuilder();
+            do {
+                String record = sent.length() + "\n";
+                admin.cli().reading(record).out("produce ticks");
+                sent.append(record);
+                Await.untilAsserted(() -> assertThat(here.out("consume ticks --from-beginning --until-end"))
+                        .isEqualToIgnoringNewLines(sent));
+                assertThat(here.out("mirror status old")).doesNotContain("Problem");
+            } while (System.nanoTime() < end);
+            here.out("mirror verify old");
+            assertThat(target.log()).doesNotContain("cannot follow", " broke;", "SERVICE_SECRET", "eyJhbGci");
+        } finally {
+            target.kill();
+        }
+    }
+
+    private static BrokerProcess startWithLink(Path clientFile) throws IOException {
+        int[] ports = FreePorts.find(2);
+        BrokerProcess target =
+                new BrokerProcess(dir.resolve("target"), new Site("127.0.0.1", ports[0], ports[1], List.of()));
+        target.writeProperties(Map.of(
+                "node.id",
+                "1",
+                "log.dirs",
+                target.data().toString(),
+                "listeners",
+                "PLAINTEXT://" + target.site().address(),
+                "metrics.listener",
+                target.site().metricsAddress(),
+                "mirror.link.old.client.config",
+                clientFile.toString()));
+        target.start();
+        return target;
     }
 
     /** Retries, because a cold Keycloak can take longer for its first answers than the console waits. */

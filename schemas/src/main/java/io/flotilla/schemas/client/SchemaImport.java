@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SchemaImport {
     private static final String IMPORT = "IMPORT";
+    private static final String READ_ONLY = "READONLY";
     private static final int MAX_DEPTH = 500;
 
     private final RegistryClient source;
@@ -89,6 +90,22 @@ public final class SchemaImport {
 
     public List<Skipped> skipped() {
         return List.copyOf(skipped);
+    }
+
+    /**
+     * Returns the subjects and contexts that are read-only in the source but not in the target; an empty name is the whole registry.
+     * Copying such a mode would block the next run, and operators often set it only for the move.
+     */
+    public List<String> readOnlyAtSource() {
+        return scopes().stream()
+                .filter(scope -> source.ownMode(scope).orElse("").startsWith(READ_ONLY)
+                        && !target.mode(scope).startsWith(READ_ONLY))
+                .toList();
+    }
+
+    private List<String> scopes() {
+        return Stream.concat(contexts.stream().map(context -> Subjects.in(context, "")), missing.keySet().stream())
+                .toList();
     }
 
     private void compare(String subject, boolean exists) {
@@ -272,9 +289,7 @@ public final class SchemaImport {
 
     /** Last, because deleting a subject's last version deletes its settings. */
     private void copyConfigs() {
-        List<String> scopes = Stream.concat(
-                        contexts.stream().map(context -> Subjects.in(context, "")), missing.keySet().stream())
-                .toList();
+        List<String> scopes = scopes();
         for (int i = 0; i < scopes.size(); i++) {
             String scope = scopes.get(i);
             progress.step("Copying settings", i, scopes.size());

@@ -56,6 +56,8 @@ public enum FormatGate {
     FORCED_RECOVERY_RECORDS(6),
     /** Tables get columns for Connect's logical types and for the record's type, which an older broker cannot fill. */
     ICEBERG_TYPED_COLUMNS(6),
+    /** An older metadata leader would open the mirrors of a held promotion. */
+    HELD_PROMOTIONS(6),
     /** Both journal files exist, begin with a frame, and continue after the newest lap's last frame. */
     REQUIRED_REDO_JOURNAL(6),
     SETTINGS_OF_FORMAT_6(6),

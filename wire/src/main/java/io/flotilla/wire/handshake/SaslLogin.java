@@ -60,7 +60,15 @@ public final class SaslLogin {
             return new SaslLogin(mechanism, scram(new ScramClient(scram.get(), user, secret, nonce.get())));
         }
         String token = mechanism.equals(BEARER) ? "n,,\1auth=Bearer " + secret + "\1\1" : "\0" + user + "\0" + secret;
-        return new SaslLogin(mechanism, text(Work.NONE, () -> token, reply -> Optional.empty()));
+        return new SaslLogin(mechanism, text(Work.NONE, () -> token, reply -> {
+            // Kafka refuses a token with a challenge and no error code (RFC 7628, section 3.2.2).
+            if (mechanism.equals(BEARER) && !reply.isEmpty()) {
+                throw new LoginRefusedException(
+                        Reason.OTHER,
+                        "the broker refused the token; check its issuer, audience and scope, and the broker's log");
+            }
+            return Optional.empty();
+        }));
     }
 
     /** Logs in by GSSAPI to the broker of this host name. */

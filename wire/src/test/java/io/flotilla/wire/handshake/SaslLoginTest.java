@@ -67,6 +67,10 @@ class SaslLoginTest {
         assertRefused(
                 Reason.WRONG_MECHANISM, "only GSSAPI", () -> start("PLAIN", ErrorCode.UNSUPPORTED_SASL_MECHANISM));
         assertRefused(Reason.WRONG_PASSWORD, "password", () -> exchange(start("PLAIN", NONE), failed, ""));
+        assertRefused(
+                Reason.OTHER,
+                "refused the token",
+                () -> exchange(start("OAUTHBEARER", NONE), NONE, "{\"status\":\"invalid_token\"}"));
         assertRefused(Reason.OTHER, "expired", () -> exchange(start("OAUTHBEARER", NONE), failed, ""));
     }
 }

@@ -24,6 +24,7 @@ public final class MemoryProperties {
             limit(Pool.LARGE_REQUESTS, "Direct memory for requests with over 10,000 list elements"),
             limit(Pool.LOGINS, "Direct memory for connections that have not authenticated"),
             limit(Pool.RESPONSES, "Direct memory for responses that clients have not read"),
+            limit(Pool.MIRRORS, "Direct memory for records that mirror links fetch and have not committed"),
             limit(Pool.REPLICATION, "Direct memory for entries that followers have not written"));
 
     private MemoryProperties() {}

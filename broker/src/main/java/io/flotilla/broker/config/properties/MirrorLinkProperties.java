@@ -10,6 +10,7 @@ import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.handshake.SaslLogin;
 import io.flotilla.wire.sasl.KerberosException;
 import io.flotilla.wire.sasl.KerberosLogin;
 import java.util.Collection;
@@ -72,17 +73,22 @@ public final class MirrorLinkProperties {
                             + " none of the broker's own. Each new connection rereads their files.");
 
     public static final Property<String> SASL_MECHANISM = Property.oneOf(
-                    "sasl.mechanism", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", KerberosLogin.MECHANISM)
+                    "sasl.mechanism",
+                    "PLAIN",
+                    "SCRAM-SHA-256",
+                    "SCRAM-SHA-512",
+                    KerberosLogin.MECHANISM,
+                    SaslLogin.BEARER)
             .doc("How the link logs in to the source.");
 
     public static final Property<JaasEntry> JAAS_CONFIG = Property.parsed(
                     "sasl.jaas.config",
                     ValueType.PASSWORD,
-                    "a PlainLoginModule, ScramLoginModule or Krb5LoginModule entry",
+                    "a PlainLoginModule, ScramLoginModule, OAuthBearerLoginModule or Krb5LoginModule entry",
                     JaasEntry::parse)
             .emptyIsUnset()
             .doc(
-                    "The `username` and `password` at the source, or the `keyTab` and `principal`, written as for a Kafka client.");
+                    "The `username` and `password` at the source, the `keyTab` and `principal`, or the `ssl.*` options for an OAuth issuer, written as for a Kafka client.");
 
     public static final Property<String> KERBEROS_SERVICE = Property.text("sasl.kerberos.service.name")
             .emptyIsUnset()
@@ -100,7 +106,7 @@ public final class MirrorLinkProperties {
                             SASL_MECHANISM,
                             JAAS_CONFIG,
                             KERBEROS_SERVICE),
-                    ClientProperties.ALL.stream())
+                    Stream.concat(LinkOAuthProperties.ALL.stream(), ClientProperties.ALL.stream()))
             .toList();
 
     private MirrorLinkProperties() {}
@@ -141,7 +147,7 @@ public final class MirrorLinkProperties {
     /** Returns the end of the message about an unknown property of a link; null if the name belongs to no link. */
     public static @Nullable String hint(String name) {
         return name.startsWith("mirror.link.")
-                ? "; mirror.link.NAME takes bootstrap.servers, client.config, security.protocol, sasl.mechanism, sasl.jaas.config and a client's ssl"
+                ? "; mirror.link.NAME takes bootstrap.servers, client.config, security.protocol, sasl.mechanism, sasl.jaas.config and a client's OAuth and ssl"
                         + " settings, and NAME has only letters, digits, - and _"
                 : null;
     }
@@ -194,7 +200,13 @@ public final class MirrorLinkProperties {
         }
         String mechanism = link.get(SASL_MECHANISM);
         JaasEntry login = link.get(JAAS_CONFIG);
-        if (mechanism == null || login == null) {
+        if (SaslLogin.BEARER.equals(mechanism)) {
+            try {
+                var unused = LinkOAuthProperties.tokens(link);
+            } catch (IllegalArgumentException e) {
+                draft.problem(link.key(SASL_MECHANISM), String.valueOf(e.getMessage()));
+            }
+        } else if (mechanism == null || login == null) {
             draft.problem(
                     link.key(SECURITY_PROTOCOL),
                     link.protocol() + " needs " + link.key(mechanism == null ? SASL_MECHANISM : JAAS_CONFIG));

@@ -15,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * @param adoptedAt for a topic that existed before, the offset at which each partition must end; empty for a new one. Partitions beyond
  *     this list were added since, and start empty.
  * @param allowsSplitGroups whether its promotion goes on although a group has worked on both clusters
+ * @param held whether it stays draining until an operator promotes it again; false in other stages
  */
 @NullMarked
 public record MirrorTopic(
@@ -26,7 +27,8 @@ public record MirrorTopic(
         MirrorStage stage,
         int partitions,
         List<Long> adoptedAt,
-        boolean allowsSplitGroups) {
+        boolean allowsSplitGroups,
+        boolean held) {
     public MirrorTopic {
         adoptedAt = List.copyOf(adoptedAt);
     }
@@ -41,7 +43,8 @@ public record MirrorTopic(
                 MirrorStage.of(record.stage()),
                 record.partitions(),
                 record.adoptedAt(),
-                record.allowsSplitGroups());
+                record.allowsSplitGroups(),
+                record.held());
     }
 
     public ClusterMirrorTopicRecord toRecord() {
@@ -54,14 +57,15 @@ public record MirrorTopic(
                 stage.code(),
                 partitions,
                 adoptedAt,
-                allowsSplitGroups);
+                allowsSplitGroups,
+                held);
     }
 
     public MirrorTopic withStage(MirrorStage next) {
-        return withStage(next, allowsSplitGroups);
+        return withStage(next, allowsSplitGroups, held);
     }
 
-    public MirrorTopic withStage(MirrorStage next, boolean allowSplitGroups) {
+    public MirrorTopic withStage(MirrorStage next, boolean allowSplitGroups, boolean hold) {
         return new MirrorTopic(
                 topicId,
                 link,
@@ -71,11 +75,21 @@ public record MirrorTopic(
                 next,
                 partitions,
                 adoptedAt,
-                allowSplitGroups);
+                allowSplitGroups,
+                hold && next == MirrorStage.DRAINING);
     }
 
     public MirrorTopic withPartitions(int count) {
         return new MirrorTopic(
-                topicId, link, sourceClusterId, sourceTopicId, generation, stage, count, adoptedAt, allowsSplitGroups);
+                topicId,
+                link,
+                sourceClusterId,
+                sourceTopicId,
+                generation,
+                stage,
+                count,
+                adoptedAt,
+                allowsSplitGroups,
+                held);
     }
 }

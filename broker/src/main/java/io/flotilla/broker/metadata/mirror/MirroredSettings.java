@@ -103,6 +103,16 @@ public record MirroredSettings(
         return wanted;
     }
 
+    /** Returns the source's validation and Iceberg settings that a mirror with these settings lacks, as {@code name=value}. */
+    public List<String> missingFrom(Map<String, String> current) {
+        return ignored.stream()
+                .filter(setting -> VALIDATION.contains(setting.name()) || IcebergTopic.NAMES.contains(setting.name()))
+                .filter(setting ->
+                        !current.containsKey(setting.name()) && !setting.value().matches("(?i)false|off|"))
+                .map(setting -> setting.name() + "=" + setting.value())
+                .toList();
+    }
+
     /** Whether a mirror has this setting only if its link copies it. */
     public static boolean isFollowed(String name) {
         TopicProperty<?> property = TopicProperties.find(name);

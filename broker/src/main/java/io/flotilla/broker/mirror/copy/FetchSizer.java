@@ -2,6 +2,7 @@ package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.config.listeners.ClientProperties;
 import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.memory.MemoryPool;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ final class FetchSizer {
     record Limits(int maxWaitMs, int minBytes, int maxBytes, int caughtUpBytes, int backlogBytes) {}
 
     private final LinkTraffic traffic;
+    private final MemoryPool memory;
     private final int maxWaitMs;
     private final int minBytes;
     private final int maxBytes;
@@ -36,8 +38,9 @@ final class FetchSizer {
     /** What arrives within {@link #TARGET_RESPONSE_MS}, but at least {@link #PARTITION_BYTES}. */
     private long lineBytes = PARTITION_BYTES;
 
-    FetchSizer(ListenerSettings link, LinkTraffic traffic) {
+    FetchSizer(ListenerSettings link, LinkTraffic traffic, MemoryPool memory) {
         this.traffic = traffic;
+        this.memory = memory;
         this.maxWaitMs = link.get(ClientProperties.FETCH_MAX_WAIT_MS);
         this.minBytes = link.get(ClientProperties.FETCH_MIN_BYTES);
         this.maxBytes = Math.min(link.get(ClientProperties.FETCH_MAX_BYTES), MAX_BYTES);
@@ -47,7 +50,7 @@ final class FetchSizer {
     /** @param othersReadyMs when a partition that this fetch leaves out may want the connection */
     Limits limits(List<MirrorPartition> partitions, long othersReadyMs, boolean shortOfMemory) {
         boolean whole = partitions.stream().anyMatch(MirrorPartition::needsSingleFetch);
-        int bytes = traffic.fetchBytes(whole ? maxBytes : (int) Math.min(maxBytes, lineBytes));
+        int bytes = traffic.fetchBytes(whole ? maxBytes : (int) Math.min(maxBytes, Math.min(lineBytes, memoryBytes())));
         int backlogs =
                 (int) partitions.stream().filter(each -> !each.isCaughtUp()).count();
         int caughtUpBytes = partitionBytes(0, shortOfMemory);
@@ -57,6 +60,11 @@ final class FetchSizer {
         }
         int waitMs = (int) Math.max(MIN_WAIT_MS, Math.min(maxWaitMs, othersReadyMs));
         return new Limits(waitMs, Math.max(1, minBytes), bytes, caughtUpBytes, backlogBytes);
+    }
+
+    /** Leaves half of the free memory to other connections. A full pool slows a copy, but never stops it. */
+    private long memoryBytes() {
+        return Math.max(PARTITION_BYTES, (memory.limitBytes() - memory.usedBytes()) / 2);
     }
 
     private int partitionBytes(int share, boolean shortOfMemory) {

@@ -3,6 +3,7 @@ package io.flotilla.broker.mirror.copy;
 import io.flotilla.broker.config.listeners.ClientProperties;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.mirror.copy.SourceRequests.PartitionKey;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.mirror.source.SourceConnection;
@@ -25,7 +26,7 @@ final class LinkCopier {
     private final EventLoop loop;
     private final Clock clock;
     private final LinkTraffic traffic;
-    private final UncommittedBytes memory;
+    private final MemoryPool memory;
     private final long refreshMs;
     private final Set<MirrorPartition> partitions = new LinkedHashSet<>();
     private final Map<MirrorPartition, SourceFetcher> routes = new HashMap<>();
@@ -38,7 +39,7 @@ final class LinkCopier {
     private boolean urgent;
     private EventLoop.@Nullable Timer timer;
 
-    LinkCopier(SourceCluster source, EventLoop loop, Clock clock, LinkTraffic traffic, UncommittedBytes memory) {
+    LinkCopier(SourceCluster source, EventLoop loop, Clock clock, LinkTraffic traffic, MemoryPool memory) {
         this.source = source;
         this.loop = loop;
         this.clock = clock;
@@ -59,7 +60,7 @@ final class LinkCopier {
         return traffic;
     }
 
-    UncommittedBytes memory() {
+    MemoryPool memory() {
         return memory;
     }
 
@@ -161,7 +162,8 @@ final class LinkCopier {
         }
         partition.setLeaderEpoch(state.leaderEpoch());
         return fetchers.computeIfAbsent(
-                leader, connection -> new SourceFetcher(this, connection, new FetchSizer(source.settings(), traffic)));
+                leader,
+                connection -> new SourceFetcher(this, connection, new FetchSizer(source.settings(), traffic, memory)));
     }
 
     private void route(MirrorPartition partition, @Nullable SourceFetcher to) {

@@ -3,6 +3,7 @@ package io.flotilla.broker.mirror.copy;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.source.SourceCluster;
@@ -30,7 +31,6 @@ final class LoopCopier {
     private final BrokerConfig config;
     private final Environment environment;
     private final ServingRules rules;
-    private final UncommittedBytes memory = new UncommittedBytes();
     private final Map<PartitionId, MirrorPartition> partitions = new LinkedHashMap<>();
     private final Map<MirrorPartition, Source> copying = new HashMap<>();
     private final Map<Source, LinkCopier> copiers = new HashMap<>();
@@ -100,7 +100,12 @@ final class LoopCopier {
 
     private LinkCopier connect(Source source) {
         SourceCluster cluster = new SourceCluster(source.link(), source.clusterId(), config, environment, loop);
-        return new LinkCopier(cluster, loop, environment.clock(), source.traffic(), memory);
+        return new LinkCopier(
+                cluster,
+                loop,
+                environment.clock(),
+                source.traffic(),
+                environment.memory().pool(Pool.MIRRORS));
     }
 
     Map<PartitionId, DescribeMirrorsResponse.Partition> describe() {

@@ -82,7 +82,7 @@ final class SourceFetcher {
             return;
         }
         long nowNanos = link.clock().nanoTime();
-        boolean shortOfMemory = link.memory().isShort();
+        boolean shortOfMemory = link.memory().isFull();
         List<MirrorPartition> toProbe = new ArrayList<>();
         List<MirrorPartition> toFetch = new ArrayList<>();
         long othersReadyMs = Long.MAX_VALUE;
@@ -106,7 +106,10 @@ final class SourceFetcher {
             probedLast = false;
             // In a session the source keeps the order. Beside a full response, naming every partition costs little.
             SourceFetch fetch = new SourceFetch(this, link, toFetch, partitions.isContended() ? null : session);
-            run(toFetch, fetch.run(source, sizer.limits(toFetch, othersReadyMs, shortOfMemory)));
+            FetchSizer.Limits limits = sizer.limits(toFetch, othersReadyMs, shortOfMemory);
+            // Idle long polls reserve nothing, or many connections would fill the pool without a record.
+            long expectedBytes = toFetch.stream().allMatch(MirrorPartition::isCaughtUp) ? 0 : limits.maxBytes();
+            run(toFetch, link.memory().hold(expectedBytes, fetch.run(source, limits)));
         }
     }
 

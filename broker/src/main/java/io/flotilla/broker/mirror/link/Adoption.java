@@ -52,6 +52,7 @@ final class Adoption {
                 MirrorStage.MIRRORING,
                 promotedAt.size(),
                 promotedAt,
+                false,
                 false));
     }
 

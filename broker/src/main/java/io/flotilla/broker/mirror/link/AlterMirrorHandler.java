@@ -81,7 +81,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
     public CompletableFuture<AlterMirrorResponse> handle(RequestContext context, AlterMirrorRequest request) {
         MirrorAction action = MirrorAction.of(request.action())
                 .orElseThrow(() -> new ApiException(
-                        ErrorCode.INVALID_REQUEST, "Unknown action " + request.action() + "; it must be 0 to 7"));
+                        ErrorCode.INVALID_REQUEST, "Unknown action " + request.action() + "; it must be 0 to 8"));
         if (!MirrorLinkProperties.NAME.matcher(request.link()).matches()) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "The name of a link has 1 to 64 letters, digits, - and _");
@@ -94,9 +94,10 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
                 .thenCompose(same -> action == MirrorAction.CREATE || action == MirrorAction.UPDATE
                         ? save(action, request)
                         : apply(action, request))
-                .thenCompose(response -> action == MirrorAction.PROMOTE && request.dryRun()
-                        ? preview(request.link(), response)
-                        : CompletableFuture.completedFuture(response))
+                .thenCompose(response ->
+                        (action == MirrorAction.PROMOTE || action == MirrorAction.HOLD_PROMOTION) && request.dryRun()
+                                ? preview(request.link(), response)
+                                : CompletableFuture.completedFuture(response))
                 .exceptionally(failure -> {
                     if (Futures.cause(failure) instanceof SourceException source) {
                         return error(context, request, ErrorCode.INVALID_CONFIG, source.getMessage());

@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when a link's draining mirrors may open. A mirror is ready if its source has stood still for a while, has no open transaction, is
  * copied to its end, and still stands there after the group offsets were copied. A new metadata leader starts the wait again.
+ * A pause does not prove that all producers have moved, so an operator can hold the mirror.
  */
 final class Draining {
     private static final Logger LOG = LoggerFactory.getLogger(Draining.class);
@@ -129,6 +130,6 @@ final class Draining {
                 return "partition " + partition + " is at offset " + copy.copiedOffset() + ", and the source at " + end;
             }
         }
-        return null;
+        return mirror.held() ? "is held; promote it without --hold once no producer uses the source" : null;
     }
 }

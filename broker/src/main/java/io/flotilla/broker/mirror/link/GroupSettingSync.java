@@ -6,7 +6,6 @@ import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest.Config;
 import java.util.ArrayList;
@@ -107,10 +106,7 @@ final class GroupSettingSync {
         if (round.image().topic(TopicNames.CONSUMER_OFFSETS) == null) {
             return Futures.done();
         }
-        List<CopyGroupOffsetsRequest.Group> probes = changes.keySet().stream()
-                .map(id -> CopyGroupOffsetsRequest.Group.builder().groupId(id).build())
-                .toList();
-        return LocalGroups.send(round, probes).thenAccept(answers -> {
+        return LocalGroups.probe(round.services(), changes.keySet()).thenAccept(answers -> {
             for (LocalGroups.Answer answer : answers) {
                 if (answer.error() != ErrorCode.NONE) {
                     String id = answer.group().groupId();

@@ -87,11 +87,12 @@ final class GroupSync {
                 compares && source.isActive(id))));
         groups.removeIf(group -> group.offsets().isEmpty() && group.promoted().isEmpty());
         GroupTopics topics = source.topics(round.source());
-        return LocalGroups.send(round, groups).thenCompose(answers -> {
+        return LocalGroups.send(round.services(), round.number(), groups).thenCompose(answers -> {
             answers.stream()
                     .filter(answer -> !answer.group().offsets().isEmpty())
                     .forEach(answer -> answered(answer.group(), answer.error()));
             answers.stream().filter(LocalGroups.Answer::ahead).forEach(answer -> reportAhead(answer, topics));
+            source.commits.keySet().forEach(id -> MissingTopics.reportState(round, id, topics));
             return reportMissing(topics);
         });
     }

@@ -19,7 +19,9 @@ final class Hazards {
         SPLIT_GROUP,
         LATE_RECORDS,
         LATE_COMMITS,
-        MISSING_TOPICS
+        MISSING_TOPICS,
+        MISSING_STATE,
+        MISSING_SETTINGS
     }
 
     private final SortedMap<Kind, List<Hazard>> found = new TreeMap<>();
@@ -29,7 +31,8 @@ final class Hazards {
         add(kind, name, message, List.of());
     }
 
-    private void add(Kind kind, String name, String message, List<String> topics) {
+    /** @param topics the mirrors whose promotion the hazard fails */
+    void add(Kind kind, String name, String message, List<String> topics) {
         found.computeIfAbsent(kind, first -> new ArrayList<>())
                 .add(new Hazard(kind.name().toLowerCase(Locale.ROOT), name, message, topics));
     }

@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.MirroredSettings;
+import io.flotilla.broker.mirror.rules.GroupTopics;
 import io.flotilla.broker.mirror.rules.ShortTombstones;
 import io.flotilla.broker.mirror.rules.SourceVersions;
 import io.flotilla.broker.mirror.source.SourceCluster;
@@ -48,6 +49,7 @@ final class Inspection {
     private final @Nullable MirrorLink existing;
     private final List<MirrorTopic> adopted = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> groupsWithOffsets = new ArrayList<>();
 
     /** @param topics the source's that match */
     record Result(String sourceClusterId, List<String> topics, List<MirrorTopic> adopted, List<String> warnings) {}
@@ -95,7 +97,8 @@ final class Inspection {
                 .thenCompose(nothing -> checkBrokers())
                 .thenCompose(nothing -> source.mirrors())
                 .thenCompose(theirs -> Futures.inChunks(
-                        topics, 100, chunk -> Futures.gather(chunk, name -> checkName(source, name, theirs))))
+                                topics, 100, chunk -> Futures.gather(chunk, name -> checkName(source, name, theirs)))
+                        .thenCompose(nothing -> checkOldGroups(source, topics, theirs)))
                 .thenApply(nothing -> new Result(source.clusterId(), topics, adopted, warnings)));
     }
 
@@ -144,6 +147,7 @@ final class Inspection {
             return Futures.done();
         }
         return SourceGroups.read(services, link, pattern, source).thenCompose(groups -> {
+            groupsWithOffsets.addAll(groups.commits.keySet());
             if (request.groups() != null) {
                 checkOffsets(source, groups);
             }
@@ -153,6 +157,28 @@ final class Inspection {
             return SourceGroupSettings.read(services, link, pattern, source.cluster(), groups)
                     .thenAccept(settings ->
                             settings.failures.values().stream().limit(1).forEach(this::warn));
+        });
+    }
+
+    /** A former primary still has its groups, and a link overwrites no group that this cluster has used. */
+    private CompletableFuture<Void> checkOldGroups(SourceView source, List<String> topics, MirrorPartitions theirs) {
+        boolean mirrorsBack = topics.stream()
+                .map(name -> theirs.topic(source.topic(name).id()))
+                .anyMatch(topic -> topic != null && topic.sourceClusterId().equals(image.clusterId()));
+        if (!mirrorsBack) {
+            return Futures.done();
+        }
+        return LocalGroups.probe(services, groupsWithOffsets).thenAccept(answers -> {
+            List<String> kept = answers.stream()
+                    .filter(LocalGroups.Answer::isUsedHere)
+                    .map(answer -> answer.group().groupId())
+                    .toList();
+            if (!kept.isEmpty()) {
+                warnings.add(
+                        0,
+                        "These groups keep their old offsets here, and would repeat records: " + GroupTopics.some(kept)
+                                + "; run `flotilla group delete` for each here, so that the link copies its offsets");
+            }
         });
     }
 

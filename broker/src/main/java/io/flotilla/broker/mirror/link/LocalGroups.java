@@ -7,6 +7,7 @@ import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest.Group;
 import io.flotilla.wire.message.CopyGroupOffsetsResponse;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,14 +26,23 @@ final class LocalGroups {
 
     private LocalGroups() {}
 
-    /** Returns an answer for each group. A group without offsets changes nothing. */
-    static CompletableFuture<List<Answer>> send(Round round, List<Group> groups) {
+    /** Asks whether this cluster uses the groups, and changes nothing. */
+    static CompletableFuture<List<Answer>> probe(LinkServices services, Collection<String> ids) {
+        return send(
+                services,
+                0,
+                ids.stream()
+                        .map(id -> new Group(id, List.of(), List.of(), false))
+                        .toList());
+    }
+
+    /** Returns an answer for each group. */
+    static CompletableFuture<List<Answer>> send(LinkServices services, long round, List<Group> groups) {
         List<Answer> answers = new ArrayList<>();
         SortedMap<Integer, List<Group>> byCoordinator = new TreeMap<>();
         for (Group group : groups) {
             try {
-                int coordinator =
-                        round.services().groups().coordinator(group.groupId()).id();
+                int coordinator = services.groups().coordinator(group.groupId()).id();
                 byCoordinator
                         .computeIfAbsent(coordinator, first -> new ArrayList<>())
                         .add(group);
@@ -45,14 +55,13 @@ final class LocalGroups {
                         each -> Futures.inChunks(
                                 each.getValue(),
                                 GROUPS_PER_REQUEST,
-                                chunk -> send(round, each.getKey(), chunk, answers)))
+                                chunk -> send(services, round, each.getKey(), chunk, answers)))
                 .thenApply(all -> answers);
     }
 
     private static CompletableFuture<Void> send(
-            Round round, int coordinator, List<Group> groups, List<Answer> answers) {
-        return round.services()
-                .ask(coordinator, CopyGroupOffsetsResponse.class, new CopyGroupOffsetsRequest(round.number(), groups))
+            LinkServices services, long round, int coordinator, List<Group> groups, List<Answer> answers) {
+        return services.ask(coordinator, CopyGroupOffsetsResponse.class, new CopyGroupOffsetsRequest(round, groups))
                 .thenAccept(response -> {
                     for (int i = 0; i < groups.size(); i++) {
                         Group group = groups.get(i);

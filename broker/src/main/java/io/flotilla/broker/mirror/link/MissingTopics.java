@@ -14,10 +14,8 @@ final class MissingTopics {
     /** Returns a clause with the command that adds them, given the link's pattern and the source's topics that match it. */
     static Optional<String> describe(
             MetadataImage image, String link, String pattern, Set<String> matching, GroupTopics groups) {
-        GroupTopics.LeftOut missing = groups.leftOut(name -> {
-            TopicInfo local = image.topic(name);
-            return local == null ? matching.contains(name) : image.mirrors().topic(local.id()) != null;
-        });
+        GroupTopics.LeftOut missing =
+                groups.leftOut(name -> image.topic(name) == null ? matching.contains(name) : isCopy(image, name));
         if (missing.byGroup().isEmpty()) {
             return Optional.empty();
         }
@@ -30,5 +28,32 @@ final class MissingTopics {
                         ? ""
                         : "; add them with `flotilla mirror update " + link + " " + missing.option(pattern) + "`")
                 + (taken.isEmpty() ? "" : "; topics of this cluster have taken the names " + GroupTopics.some(taken)));
+    }
+
+    /** Adds a hazard if a Streams group gets offsets for the link's mirrors, but not all of its state. */
+    static void reportState(Round round, String group, GroupTopics topics) {
+        // Unlike the round's image, this has the mirrors that the round has created.
+        MetadataImage image = round.services().image();
+        List<String> missing = topics.stateOf(group).stream()
+                .filter(name -> !isCopy(image, name))
+                .toList();
+        List<String> mirrors = topics.neededBy(group).stream()
+                .filter(name -> TopicSync.isOwn(image, round.link().name(), name))
+                .toList();
+        if (!missing.isEmpty() && !mirrors.isEmpty()) {
+            round.hazards()
+                    .add(
+                            Hazards.Kind.MISSING_STATE,
+                            group,
+                            "group " + group
+                                    + " would compute wrong results, because this cluster has no mirror of its state in "
+                                    + GroupTopics.some(missing),
+                            mirrors);
+        }
+    }
+
+    private static boolean isCopy(MetadataImage image, String name) {
+        TopicInfo local = image.topic(name);
+        return local != null && image.mirrors().topic(local.id()) != null;
     }
 }

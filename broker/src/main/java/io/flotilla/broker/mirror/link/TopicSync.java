@@ -131,6 +131,15 @@ final class TopicSync {
                     : update(Notices.Kind.TOPIC, name, updates -> updates.create(link, source, settings));
         }
         Map<String, String> current = round.image().topic(name).configs();
+        List<String> missing = settings == null ? List.of() : settings.missingFrom(current);
+        if (!missing.isEmpty()) {
+            round.hazards()
+                    .add(
+                            Hazards.Kind.MISSING_SETTINGS,
+                            name,
+                            "topic " + name + " lacks the source's " + String.join(", ", missing)
+                                    + "; a link copies no validation or Iceberg settings, so choose them with `flotilla topic alter`");
+        }
         CompletableFuture<Void> followed =
                 settings == null || settings.appliedTo(current).equals(current)
                         ? Futures.done()

@@ -39,6 +39,13 @@ public final class GroupTopics {
                 StateTopics.streamsGroup(topic, groups).map(byGroup::get).ifPresent(needed -> needed.add(topic)));
     }
 
+    /** Returns the internal topics of Kafka Streams among {@link #neededBy}. */
+    public List<String> stateOf(String group) {
+        return neededBy(group).stream()
+                .filter(topic -> StateTopics.streamsGroup(topic, Set.of(group)).isPresent())
+                .toList();
+    }
+
     public List<String> neededBy(String group) {
         return List.copyOf(byGroup.getOrDefault(group, Collections.emptySortedSet()));
     }

@@ -73,6 +73,10 @@ record Endpoint(ListenerSettings link, HostPort address, boolean advertised) {
         return new SourceException(Kind.AUTHENTICATION, "The login at " + address + " failed: " + why);
     }
 
+    SourceException noToken(String why) {
+        return new SourceException(Kind.AUTHENTICATION, "Link " + link.name() + " has no OAuth token. " + why);
+    }
+
     SourceException tooOld(ApiKey api) {
         return lacks("a suitable version of " + api.title());
     }

@@ -1,9 +1,11 @@
 package io.flotilla.broker.mirror.source;
 
 import io.flotilla.broker.config.listeners.ClientProperties;
+import io.flotilla.broker.config.properties.LinkOAuthProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.mirror.rules.SourceVersions;
 import io.flotilla.wire.format.FormatGate;
@@ -100,13 +102,11 @@ final class Handshake {
             return CompletableFuture.completedFuture(null);
         }
         loggedInNanos = environment.clock().nanoTime();
-        return CompletableFuture.supplyAsync(this::newLogin, Runnable::run)
-                .thenCompose(this::advance)
-                .exceptionally(failure -> {
-                    throw failure.getCause() instanceof LoginRefusedException refused
-                            ? endpoint.loginRefused(refused.getMessage() + advice(refused))
-                            : SourceException.of(failure);
-                });
+        return startLogin().thenCompose(this::advance).exceptionally(failure -> {
+            throw failure.getCause() instanceof LoginRefusedException refused
+                    ? endpoint.loginRefused(refused.getMessage() + advice(refused))
+                    : SourceException.of(failure);
+        });
     }
 
     private void learn(ApiVersionsResponse response) {
@@ -119,8 +119,28 @@ final class Handshake {
         });
     }
 
-    private SaslLogin newLogin() {
+    private CompletableFuture<SaslLogin> startLogin() {
         String mechanism = endpoint.link().get(MirrorLinkProperties.SASL_MECHANISM);
+        if (!mechanism.equals(SaslLogin.BEARER)) {
+            return CompletableFuture.supplyAsync(() -> newLogin(mechanism), Runnable::run);
+        }
+        // A silent issuer must delay only its own link.
+        Executor thread =
+                environment.scheduler().sharedPool("oauth-" + endpoint.link().name(), 1);
+        return CompletableFuture.supplyAsync(
+                        () -> LinkOAuthProperties.tokens(endpoint.link()).get(), thread)
+                .handleAsync(
+                        (token, failure) -> {
+                            if (failure != null) {
+                                throw endpoint.noToken(
+                                        String.valueOf(Futures.cause(failure).getMessage()));
+                            }
+                            return SaslLogin.withSecret(mechanism, "", token, this::nonce);
+                        },
+                        loop);
+    }
+
+    private SaslLogin newLogin(String mechanism) {
         return mechanism.equals(KerberosLogin.MECHANISM)
                 ? SaslLogin.withKerberos(
                         MirrorLinkProperties.kerberos(endpoint.link()),
