@@ -11,6 +11,8 @@ request
     iterations      int32
     salt            bytes
     saltedPassword  bytes
+    storedKey       bytes tag 10000   # Flotilla's own, for `user import`: both keys replace saltedPassword, which is then empty
+    serverKey       bytes tag 10001
 
 response
   throttleTimeMs    int32

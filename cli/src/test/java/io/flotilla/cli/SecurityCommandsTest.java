@@ -79,6 +79,7 @@ class SecurityCommandsTest extends CommandFixture {
         acls();
         quotas();
         denialsNameWhatGrantsTheRight();
+        importedUsersKeepTheirPasswords();
     }
 
     private void failuresNameTheirCause() throws IOException {
@@ -123,6 +124,26 @@ class SecurityCommandsTest extends CommandFixture {
         fails("the password is wrong", "topic list", login("bob", "first"));
         prints("Deleted user bob", "user delete bob");
         fails("there is no user bob", "user delete bob");
+    }
+
+    private void importedUsersKeepTheirPasswords() throws IOException {
+        Path dump = Path.of("src/test/resources/users/kafka-4.3-metadata.txt");
+        String command = "user import " + dump;
+        prints("This would import 3 users", command);
+        printsJson("{'user':'admin','mechanisms':['SCRAM-SHA-512'],'action':'keep','superUser':true}", command);
+        fails("bad.txt:1: ", command + " --yes " + Files.writeString(dir.resolve("bad.txt"), "stored_key=x"));
+        prints("Created", "user create dave --password-file " + Files.writeString(dir.resolve("password"), "local"));
+
+        prints("Imported 2 users", command + " --yes");
+        prints("GROUP", "group list", login("carol", "second"));
+        prints("GROUP", "group list", login("dave", "local"));
+
+        prints("Imported 4 users", command + " --yes --replace");
+        assertThat(err()).contains("admin is a super user here");
+        prints("dave   SCRAM-SHA-256\n", "user list", login("admin", "kafka-admin"));
+        Path audit = dir.resolve("data/audit.jsonl");
+        Await.until("the audit log has the import", () -> contains(audit, "delete SCRAM-SHA-512, set SCRAM-SHA-256"));
+        assertThat(Files.readString(audit)).doesNotContainPattern("[A-Za-z0-9+/]{43}=");
     }
 
     private void denialsNameWhatGrantsTheRight() throws IOException {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller;
 
 import static io.flotilla.broker.config.read.UserPasswords.MAX_NAME_LENGTH;
+import static io.flotilla.wire.sasl.ScramMechanism.MAX_SALT_BYTES;
 
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
@@ -32,7 +33,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ScramChanges {
     private static final int MAX_USERS = 100_000;
-    private static final int MAX_SALT_BYTES = 1024;
 
     private record UserChanges(List<Deletion> deletions, List<Upsertion> upsertions) {}
 
@@ -140,17 +140,20 @@ final class ScramChanges {
                 ErrorCode.UNACCEPTABLE_CREDENTIAL,
                 "The salt must have 1 to " + MAX_SALT_BYTES + " bytes");
         byte[] salted = upsertion.saltedPassword();
-        require(
-                salted.length == mechanism.keyBytes(),
-                ErrorCode.UNACCEPTABLE_CREDENTIAL,
-                "The salted password must have " + mechanism.keyBytes() + " bytes");
+        boolean imported = salted.length == 0 && upsertion.storedKey().length > 0;
+        for (byte[] key : imported ? List.of(upsertion.storedKey(), upsertion.serverKey()) : List.of(salted)) {
+            require(
+                    key.length == mechanism.keyBytes(),
+                    ErrorCode.UNACCEPTABLE_CREDENTIAL,
+                    (imported ? "Each key" : "The salted password") + " must have " + mechanism.keyBytes() + " bytes");
+        }
         return new ClusterScramCredentialRecord(
                 upsertion.name(),
                 mechanism.type(),
                 upsertion.iterations(),
                 upsertion.salt(),
-                mechanism.hash(mechanism.clientKey(salted)),
-                mechanism.serverKey(salted));
+                imported ? upsertion.storedKey() : mechanism.hash(mechanism.clientKey(salted)),
+                imported ? upsertion.serverKey() : mechanism.serverKey(salted));
     }
 
     private static void require(boolean holds, ErrorCode error, String otherwise) {

@@ -49,9 +49,23 @@ public final class ScramChangesTest {
         "bob, 2, 4096, 8, 32, UNACCEPTABLE_CREDENTIAL"
     })
     void aBadCredentialFailsOnlyItsUser(String name, byte type, int iterations, int salt, int salted, ErrorCode error) {
-        Upsertion bad = new Upsertion(name, type, iterations, new byte[salt], new byte[salted]);
+        Upsertion bad =
+                new Upsertion(name, type, iterations, new byte[salt], new byte[salted], new byte[0], new byte[0]);
         assertThat(alter(controller, List.of(), List.of(bad, ALICE))).containsExactly(error, ErrorCode.NONE);
         assertThat(controller.image().scramUsers().byName()).containsOnlyKeys("alice");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "32, 32, NONE",
+        "31, 32, UNACCEPTABLE_CREDENTIAL",
+        "32, 0, UNACCEPTABLE_CREDENTIAL",
+        "0, 0, UNACCEPTABLE_CREDENTIAL"
+    })
+    void anImportNeedsBothKeys(int stored, int server, ErrorCode error) {
+        Upsertion keys =
+                new Upsertion("bob", (byte) 1, 4096, new byte[8], new byte[0], new byte[stored], new byte[server]);
+        assertThat(alter(controller, List.of(), List.of(keys))).containsExactly(error);
     }
 
     @Test
@@ -87,7 +101,13 @@ public final class ScramChangesTest {
     private static Upsertion upsertion(String name, String password) {
         byte[] salt = {1, 2, 3};
         return new Upsertion(
-                name, SCRAM_SHA_256.type(), 4096, salt, SCRAM_SHA_256.saltedPassword(password, salt, 4096));
+                name,
+                SCRAM_SHA_256.type(),
+                4096,
+                salt,
+                SCRAM_SHA_256.saltedPassword(password, salt, 4096),
+                new byte[0],
+                new byte[0]);
     }
 
     private static List<ErrorCode> alter(Controllers controller, List<Deletion> deletions, List<Upsertion> upsertions) {

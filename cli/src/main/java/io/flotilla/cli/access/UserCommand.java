@@ -32,9 +32,13 @@ import picocli.CommandLine.Spec;
 
 /** {@code flotilla user}. */
 @NullMarked
-@Command(name = "user", description = "List, create and delete SCRAM users.", synopsisSubcommandLabel = "COMMAND")
+@Command(
+        name = "user",
+        description = "List, create, import and delete SCRAM users.",
+        subcommands = UserImportCommand.class,
+        synopsisSubcommandLabel = "COMMAND")
 public final class UserCommand implements Runnable {
-    private final InputStream in;
+    final InputStream in;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it

@@ -12,7 +12,9 @@ import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
 import io.flotilla.wire.message.DescribeUserScramCredentialsResponse;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Users {
     private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int CREDENTIALS_PER_REQUEST = 200;
 
     private final KafkaClient client;
 
@@ -56,8 +59,48 @@ public final class Users {
             RANDOM.nextBytes(random);
             byte[] salt = ScramMechanism.salt(random);
             Upsertion upsertion = new Upsertion(
-                    name, mechanism.type(), iterations, salt, mechanism.saltedPassword(password, salt, iterations));
+                    name,
+                    mechanism.type(),
+                    iterations,
+                    salt,
+                    mechanism.saltedPassword(password, salt, iterations),
+                    new byte[0],
+                    new byte[0]);
             alter(new AlterUserScramCredentialsRequest(List.of(), List.of(upsertion)), "creating user " + name);
+        }
+    }
+
+    /** Gives each user exactly these credentials. Each user changes atomically, and a failed call can be repeated. Only for Flotilla. */
+    public void importCredentials(Map<String, List<StoredCredential>> users) {
+        Map<String, List<ScramMechanism>> existing = list();
+        List<Deletion> deletions = new ArrayList<>();
+        List<Upsertion> upsertions = new ArrayList<>();
+        users.forEach((name, credentials) -> {
+            if (upsertions.size() >= CREDENTIALS_PER_REQUEST) {
+                importBatch(deletions, upsertions);
+                deletions.clear();
+                upsertions.clear();
+            }
+            credentials.forEach(credential -> upsertions.add(credential.upsertion(name)));
+            // Otherwise the replaced password would still work with the other mechanism.
+            existing.getOrDefault(name, List.of()).stream()
+                    .filter(mechanism -> credentials.stream().noneMatch(each -> each.mechanism() == mechanism))
+                    .forEach(mechanism -> deletions.add(new Deletion(name, mechanism.type())));
+        });
+        if (!upsertions.isEmpty()) {
+            importBatch(deletions, upsertions);
+        }
+    }
+
+    private void importBatch(List<Deletion> deletions, List<Upsertion> upsertions) {
+        try {
+            alter(new AlterUserScramCredentialsRequest(deletions, upsertions), "importing users");
+        } catch (ClientException e) {
+            // The credentials are valid, so a broker has skipped the tagged keys.
+            throw e.error() == ErrorCode.UNACCEPTABLE_CREDENTIAL
+                    ? ClientException.fatal(
+                            "importing users needs a Flotilla newer than 0.4.0; upgrade all brokers first")
+                    : e;
         }
     }
 

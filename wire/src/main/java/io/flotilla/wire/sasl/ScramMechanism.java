@@ -23,6 +23,9 @@ public enum ScramMechanism {
     /** The most iterations that Kafka accepts. */
     public static final int MAX_ITERATIONS = 16_384;
 
+    /** The longest salt that Flotilla stores. */
+    public static final int MAX_SALT_BYTES = 1024;
+
     private final byte type;
     private final int bits;
 

@@ -25,8 +25,7 @@ public final class TextLines {
     public static List<String> decode(byte[] bytes, String file) {
         // Latin-1 maps each byte to one character, so this splits the lines without decoding them.
         String raw = new String(bytes, StandardCharsets.ISO_8859_1);
-        boolean utf16 = raw.startsWith("\u00ff\u00fe") || raw.startsWith("\u00fe\u00ff");
-        List<String> lines = utf16
+        List<String> lines = isUtf16(raw)
                 ? new String(bytes, StandardCharsets.UTF_16).lines().toList()
                 : raw.lines().map(TextLines::utf8OrLatin1).toList();
         for (int i = 0; i < lines.size(); i++) {
@@ -41,7 +40,13 @@ public final class TextLines {
                 .toList();
     }
 
-    private static String utf8OrLatin1(String latin1) {
+    /** Whether a file, read as Latin-1, starts with a byte order mark of UTF-16. */
+    public static boolean isUtf16(String latin1) {
+        return latin1.startsWith("\u00ff\u00fe") || latin1.startsWith("\u00fe\u00ff");
+    }
+
+    /** Decodes a line that was read as Latin-1 again, if it is valid UTF-8. */
+    public static String utf8OrLatin1(String latin1) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()

@@ -29,8 +29,8 @@ final class AccessChecks {
                         .forEach(user -> findings.add(
                                 Level.WARNING,
                                 "scram-user",
-                                "The passwords of these SCRAM users cannot be copied.",
-                                "Create each with `flotilla user create`, with the same password if clients keep theirs.",
+                                "A link does not copy these SCRAM users.",
+                                "Move them, with their passwords, by `flotilla user import`.",
                                 user)));
         source.read("quotas", Operation.DESCRIBE_CONFIGS.onCluster(), Source.CLUSTER, () -> new Quotas(source.client())
                         .list(List.of(), false))
