@@ -48,7 +48,7 @@ class FlotillaTest extends CommandFixture {
             topic list -b SSL://127.0.0.1:1          | SSL needs --command-config
             topic list --command-config /no/such     | /no/such: does not exist or is not readable
             cluster start --set num.partitions       | --set takes NAME=VALUE
-            user                                     | Say what to do: list, create or delete.
+            user                                     | Say what to do: list, create, import or delete.
             user create alice                        | The password is empty
             user create alice --out alice.properties | --out copies from --command-config
             acl create --topic t --producer          | Name the user

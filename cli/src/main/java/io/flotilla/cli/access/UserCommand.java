@@ -50,7 +50,7 @@ public final class UserCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Say what to do: list, create or delete.");
+        throw new ParameterException(spec.commandLine(), "Say what to do: list, create, import or delete.");
     }
 
     @Command(name = "list", description = "List the users and their mechanisms.")

@@ -11,7 +11,6 @@ import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.KafkaTools;
 import io.flotilla.itests.harness.ManualPage;
 import io.flotilla.itests.harness.ProcessCluster;
-import io.flotilla.itests.harness.Program;
 import io.flotilla.itests.harness.SecuredCluster;
 import io.flotilla.itests.harness.TestDirectory;
 import java.io.IOException;
@@ -20,14 +19,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -36,49 +35,61 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows the mirroring way of {@code docs/start/migration.md} from a real Kafka, with the page's own commands. It goes back once before
- * the promotion, and once after it. The user of {@code old.properties} gets each right when the page asks for it.
+ * Follows {@code docs/start/migration.md} from a real, secured Kafka and back, with the page's own commands. A consumer group, an
+ * exactly-once Streams application and a Spark query make the trip, with a password that only Kafka was given. The user of {@code
+ * old.properties} gets each right when the page asks for it.
  */
 @Tag("full")
 final class MigrationByMirrorTest {
     private static final ManualPage PAGE = new ManualPage("start/migration.md");
     private static final Path SCRIPT = Path.of("..", "bin", "flotilla").toAbsolutePath();
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final TopicPartition TOTALS = new TopicPartition(PaymentPipeline.OUTPUT, 0);
     private static final int STEP = 10;
     private static final Map<String, String> TOOLS = Map.of(
             "kafka-consumer-groups.sh", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
             "kafka-acls.sh", "org.apache.kafka.tools.AclCommand",
-            "kafka-topics.sh", "org.apache.kafka.tools.TopicCommand");
+            "kafka-dump-log.sh", "org.apache.kafka.tools.DumpLogSegments");
 
     private final Path directory = TestDirectory.empty("migration-by-mirror");
     private final List<String> billed = new ArrayList<>();
+    private final PaymentPipeline pipeline = new PaymentPipeline(directory);
+    private SecuredKafka old;
     private Account kafka;
     private Account flotilla;
+    private Account shopOnKafka;
+    private Account shopOnFlotilla;
 
     @Test
-    void aGroupReadsEachRecordOnceOnTheWayThereAndBack() throws Exception {
-        try (SecuredKafka old = new SecuredKafka("migration-by-mirror-kafka", 1);
-                SecuredCluster cluster = new SecuredCluster("migration-by-mirror-flotilla", 1, Map.of())) {
+    void applicationsProcessEachRecordOnceOnTheWayThereAndBack() throws Exception {
+        try (SecuredKafka source = new SecuredKafka("migration-by-mirror-kafka", 3);
+                SecuredCluster cluster = new SecuredCluster("migration-by-mirror-flotilla", 1, Map.of());
+                pipeline) {
+            old = source;
             kafka = old.admin();
             flotilla = cluster.admin();
             old.awaitReady();
-            prepare(old.mirror());
+            installTools(old.mirror());
+            openTheShop();
 
-            assertThat(run("Check", 0)).contains("mirror", "admin");
+            assertThat(run("Check", 0)).contains("shop", "user import");
+            assertThat(run("Move the users", 0)).contains("would import 2 users");
+            assertThat(run("Move the users", 1)).contains("Imported 2 users");
             nameTheSource(cluster.brokers());
             copy();
             moveTheConsumers();
+            moveThePipeline();
             goBackBeforeThePromotion();
             moveTheConsumers();
             moveTheProducers();
-            finish();
-            assertThat(billed).containsExactly(Clients.numbered("order", 5 * STEP));
-            goBackAfterThePromotion();
+            keepKafkaFollowing();
+            goBack();
+            assertThat(run("Stay", 0)).contains("promoted");
             cluster.brokers().assertLogsClean();
         }
     }
 
-    private void prepare(Account user) throws Exception {
+    private void installTools(Account user) throws IOException {
         Files.copy(user.file(), directory.resolve("old.properties"));
         Path bin = Files.createDirectory(directory.resolve("KAFKA"));
         for (Map.Entry<String, String> tool : TOOLS.entrySet()) {
@@ -87,15 +98,24 @@ final class MigrationByMirrorTest {
             Path script = Files.writeString(bin.resolve(tool.getKey()), "#!/bin/sh\nexec " + java + " \"$@\"\n");
             assertThat(script.toFile().setExecutable(true)).isTrue();
         }
-        try (Admin admin = kafka.clients().admin()) {
-            Clients.get(admin.createTopics(List.of(new NewTopic(ORDERS.topic(), 1, (short) 1)))
-                    .all());
+    }
+
+    private void openTheShop() throws Exception {
+        shopOnKafka = Account.create("shop", kafka.bootstrap(), Files.createDirectory(directory.resolve("old")));
+        shopOnFlotilla = Account.create("shop", flotilla.bootstrap(), Files.createDirectory(directory.resolve("new")));
+        kafka.cli().reading(shopOnKafka.password() + "\n").out("user create shop");
+        kafka.cli().out("acl create --user shop --operation all --topic * --group * --transactional-id *");
+        for (String topic : List.of(ORDERS.topic(), PaymentPipeline.INPUT, PaymentPipeline.OUTPUT)) {
+            kafka.clients().createTopic(topic, topic.equals(ORDERS.topic()) ? 1 : 2);
+            grant("--topic " + topic + " --prefixed --operation read,describe_configs");
         }
-        kafka.clients().produce(ORDERS, Clients.numbered("order", 5 * STEP - 1));
-        bill(kafka);
-        grant("--topic orders --prefixed --operation read,describe_configs");
-        grant("--group * --operation describe");
+        grant("--topic __consumer_offsets --operation describe");
+        grant("--group * --operation describe,describe_configs");
         grant("--cluster --operation describe,describe_configs");
+        kafka.clients().produce(ORDERS, Clients.numbered("order", 5 * STEP - 1));
+        bill(shopOnKafka);
+        pipeline.start(shopOnKafka);
+        pipeline.finishAndCheck();
     }
 
     private void grant(String right) {
@@ -124,9 +144,21 @@ final class MigrationByMirrorTest {
     }
 
     private void copy() throws IOException {
-        assertThat(run("Copy", 0)).contains("Created link old", "1 topic");
-        new Mirrored("old", kafka.clients(), flotilla.clients(), flotilla.cli()).awaitCopy(ORDERS.topic());
-        assertThat(run("Copy", 1)).contains("in 1 partition: no difference");
+        assertThat(run("Copy", 0)).contains("Created link old", "5 topics");
+        Await.untilAsserted(
+                () -> assertThat(flotilla.cli().json("mirror status old").at("/links/0/topics"))
+                        .hasSize(5)
+                        .allMatch(topic -> topic.get("state").asText().equals("caught_up")));
+        assertThat(run("Copy", 1)).contains("no difference");
+    }
+
+    private void moveThePipeline() throws Exception {
+        String heading = "Move applications that consume and produce";
+        assertThat(run(heading, 0)).contains("This would promote 4 topics");
+        run(heading, 1);
+        pipeline.start(shopOnFlotilla);
+        // Streams purges this from its repartition topic before Kafka follows.
+        pipeline.pay();
     }
 
     private void moveTheConsumers() {
@@ -134,7 +166,7 @@ final class MigrationByMirrorTest {
         Await.untilAsserted(
                 () -> assertThat(flotilla.cli().out("group describe billing")).containsPattern(row));
         Await.untilAsserted(() -> assertThat(run("Move the consumers", 0)).containsPattern("(?s)" + row + ".*" + row));
-        bill(flotilla);
+        bill(shopOnFlotilla);
     }
 
     private void goBackBeforeThePromotion() throws Exception {
@@ -146,79 +178,99 @@ final class MigrationByMirrorTest {
             producer.send(new ProducerRecord<>(ORDERS.topic(), "order" + (5 * STEP - 1)))
                     .get();
             assertThat(run("Move the producers", 0)).contains("This would promote 1 topic", "Armed");
-            assertThat(run("Go back", 0)).contains("Cancelled the promotion of orders");
+            assertThat(run("Go back before the promotion", 0)).contains("Cancelled the promotion of orders");
             producer.commitTransaction();
         }
         grant("--group billing --operation read");
-        run("Go back", 1);
-        bill(kafka);
-        run("Go back", 2);
+        run("Go back before the promotion", 1);
+        bill(shopOnKafka);
     }
 
     private void moveTheProducers() throws Exception {
         run("Move the producers", 0);
-        try (var producer = flotilla.clients().producer(Map.of())) {
-            Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(ORDERS.topic(), "moved"));
+        try (var producer = shopOnFlotilla.clients().producer(Map.of())) {
+            Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(ORDERS.topic(), "order" + 5 * STEP));
             assertThat(run("Move the producers", 1)).containsIgnoringCase("promoted");
             // After the records and one transaction marker.
             assertThat(sent.get(60, TimeUnit.SECONDS).offset()).isEqualTo(5 * STEP + 1);
         }
-        bill(flotilla);
+        bill(shopOnFlotilla);
     }
 
-    private void finish() throws Exception {
+    private void keepKafkaFollowing() throws Exception {
+        String heading = "Keep Kafka following";
         grant("--cluster --operation alter");
-        grant("--topic orders --operation write");
-        run("Finish", 0);
-        Clients forgotten = new Account("mirror", kafka.bootstrap(), directory).clients();
-        assertThatThrownBy(() -> forgotten.produce(ORDERS, "lost")).hasCauseInstanceOf(AuthorizationException.class);
-        assertThat(run("Finish", 1)).contains("promoted");
+        run(heading, 0);
+        assertThat(run(heading, 1)).contains("open for 9 of 9 partitions");
+        assertThatThrownBy(() -> shopOnKafka.clients().produce(ORDERS, "stray"))
+                .hasCauseInstanceOf(AuthorizationException.class);
+
+        Command follow = shell("exec " + PAGE.examples(heading).get(2));
+        try (Background follower = new Background(follow, directory.resolve("follow.log"));
+                Admin admin = kafka.clients().admin()) {
+            payUntilKafkaFollows(follower, admin);
+            follower.kill();
+            follower.start(follow);
+            payUntilKafkaFollows(follower, admin);
+            var topic = Clients.get(
+                            admin.describeTopics(List.of(TOTALS.topic())).allTopicNames())
+                    .get(TOTALS.topic());
+            old.kill(topic.partitions().get(TOTALS.partition()).leader().id());
+            payUntilKafkaFollows(follower, admin);
+        }
     }
 
-    private void goBackAfterThePromotion() throws Exception {
-        grant("--topic orders --operation delete");
-        run("Go back", 3);
-        StringBuilder properties = new StringBuilder(PAGE.examples("Alternative: MirrorMaker")
-                .get(0)
-                .replace("OLD_BROKER", flotilla.bootstrap())
-                .replace("NEW_BROKER", kafka.bootstrap()));
-        properties.append(flotilla.properties("kafka.")).append(kafka.properties("flotilla."));
-        Stream.of(
-                        "",
-                        "checkpoints.topic.",
-                        "heartbeats.topic.",
-                        "offset-syncs.topic.",
-                        "config.storage.",
-                        "offset.storage.",
-                        "status.storage.")
-                .forEach(prefix -> properties.append(prefix).append("replication.factor=1\n"));
-        Path file = Files.writeString(directory.resolve("mm2.properties"), properties);
-        Command command = Program.of("connect", "org.apache.kafka.connect.mirror.MirrorMaker")
-                .and(file.toString());
-        List<String> all = Clients.values(flotilla.clients().consumeAll(ORDERS.topic()));
-        assertThat(all).endsWith("moved");
-        Clients reader = kafka.clients().plus("allow.auto.create.topics", false);
-        try (Background mirrorMaker = new Background(command, directory.resolve("mirror-maker.log"))) {
-            Await.until(Duration.ofMinutes(3), () -> "Kafka has every record; see " + directory, () -> {
-                mirrorMaker.assertNotFailed();
-                return Clients.values(reader.consumeAll(ORDERS.topic())).equals(all);
+    /** Keeps transactions going until Kafka has output that did not exist before this call. */
+    private void payUntilKafkaFollows(Background follower, Admin onKafka) throws Exception {
+        try (Admin onFlotilla = flotilla.clients().admin()) {
+            long before = endOfTotals(onFlotilla);
+            Await.until(Duration.ofMinutes(3), () -> "Kafka follows; see " + directory, () -> {
+                follower.assertNotFailed();
+                pipeline.pay();
+                return endOfTotals(onKafka) > before;
             });
         }
-        new Account("mirror", kafka.bootstrap(), directory).clients().produce(ORDERS, "back");
+    }
+
+    private static long endOfTotals(Admin admin) throws Exception {
+        return Clients.get(
+                        admin.listOffsets(Map.of(TOTALS, OffsetSpec.latest())).partitionResult(TOTALS))
+                .offset();
+    }
+
+    private void goBack() throws Exception {
+        String[] orders = Clients.numbered("order", 6 * STEP);
+        shopOnFlotilla.clients().produce(ORDERS, Arrays.copyOfRange(orders, 5 * STEP + 1, orders.length));
+        pipeline.finishAndCheck();
+
+        assertThat(run("Go back", 0)).contains("Returned and verified", "moved 2 groups");
+        run("Go back", 1);
+
+        bill(shopOnKafka);
+        assertThat(billed).containsExactly(orders);
+        pipeline.start(shopOnKafka);
+        pipeline.finishAndCheck();
     }
 
     /** Runs one code block of a section, and returns its output. */
     private String run(String heading, int block) throws IOException {
-        String commands = PAGE.examples(heading)
-                .get(block)
-                .replace("bin/flotilla", "'" + SCRIPT + "'")
+        String commands = PAGE.examples(heading).get(block);
+        Command.Result result = shell(commands).run();
+        Files.writeString(
+                directory.resolve("transcript.log"),
+                commands + result.output() + result.errors(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+        return result.orFail().output();
+    }
+
+    private Command shell(String example) {
+        String commands = example.replace("bin/flotilla", "'" + SCRIPT + "'")
+                .replace("KAFKA_DATA", "'" + old.data(1).toAbsolutePath() + "'")
                 .replace("OLD_BROKER", kafka.bootstrap())
                 .replace("NEW_BROKER", flotilla.bootstrap());
         return Command.of("env", "FLOTILLA_NO_BUILD=1", "FLOTILLA_COMMAND_CONFIG=" + flotilla.file())
                 .and("bash", "-e", "-o", "pipefail", "-c", commands)
-                .in(directory)
-                .run()
-                .orFail()
-                .output();
+                .in(directory);
     }
 }

@@ -100,7 +100,7 @@ final class SecuredKafka implements AutoCloseable {
                         address(id, INTERNAL),
                         address(id, CONTROLLER),
                         voters,
-                        directory.resolve("data-" + id),
+                        data(id),
                         TestCertificates.BROKER_FILE,
                         TestCertificates.CA_FILE,
                         count);
@@ -114,6 +114,10 @@ final class SecuredKafka implements AutoCloseable {
         }
         assertThat(StorageTool.execute(words.toArray(String[]::new), new PrintStream(OutputStream.nullOutputStream())))
                 .isZero();
+    }
+
+    Path data(int id) {
+        return directory.resolve("data-" + id);
     }
 
     private Path properties(int id) {
