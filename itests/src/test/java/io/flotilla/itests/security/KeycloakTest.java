@@ -172,7 +172,8 @@ final class KeycloakTest {
         admin.cli().out("topic create ticks --partitions 1");
         admin.cli()
                 .out("acl create --user sso:service-account-billing --operation read,describe_configs --topic ticks");
-        Command.Result check = flotilla("mirror check --source " + broker.site().address() + " --source-config " + file)
+        Command.Result check = flotilla(
+                        "mirror check --topics ticks --source " + broker.site().address() + " --source-config " + file)
                 .run();
         assertThat(String.join("\n", check.lines()))
                 .as(check.errors())
