@@ -54,7 +54,7 @@
           @template.ui.form(visit = visit, action = preview.action(), submit = live ? "Seek live" : "Set offsets", danger = true, content = @`
             @if(visit.text("to").equals("end"))<p>The group also skips the records that arrive until you confirm.</p>@endif
             @if(group.type() == GroupType.SHARE)<p>A share group forgets what it has acknowledged in these partitions.</p>@endif
-            @if(live)<p>This pauses the members, sets the offsets and resumes them. A paused group stays paused. If members need over 20 seconds to stop, pause the group first.</p>@endif
+            @if(live)<p>This pauses the members, sets the offsets and resumes them. A paused group stays paused. If members need over 20 seconds to stop, pause the group first. ${group.missingOffsets(group.partitions()).orElse("")}</p>@endif
             @template.ui.confirm(name = group.id())
           `)
         </section>

@@ -139,6 +139,25 @@ class RetentionHoldTest {
         assertThat(producer.fetchOffset(false).committedOffset()).isEqualTo(-1);
     }
 
+    @Test
+    void aLostShareCoordinatorHidesNoOtherGroup() {
+        start();
+        commit("g", 4);
+        commit("late", 1);
+        seekQueue(0);
+        expireAllUnlessHeldBy("g,queue");
+        cluster.broker(1).kill();
+        assertThat(logStart()).isZero();
+        var release = ConfigRequests.topic(PARTITION.topic(), Map.of("retention.hold.groups", "g"));
+        assertThat(producer.ask(LEADER, release, 1, IncrementalAlterConfigsResponse.class)
+                        .responses()
+                        .get(0)
+                        .errorCode())
+                .isZero();
+        assertThat(logStart()).isEqualTo(4);
+        assertThat(expired("late")).isEqualTo(3);
+    }
+
     private void loseTheCoordinator() {
         start();
         HoldOracle oracle = new HoldOracle(cluster.world, PARTITION.toString(), List.of("g"));

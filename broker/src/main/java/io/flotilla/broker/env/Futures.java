@@ -74,6 +74,14 @@ public final class Futures {
         return last;
     }
 
+    /** Completes with the fallback if the future fails or takes longer than {@code timeoutMs}. The timer runs on {@code loop}. */
+    public static <T> CompletableFuture<T> orElse(
+            CompletableFuture<T> future, T fallback, EventLoop loop, long timeoutMs) {
+        CompletableFuture<T> bounded = future.exceptionally(failure -> fallback);
+        EventLoop.Timer timer = loop.schedule(() -> bounded.complete(fallback), timeoutMs);
+        return bounded.whenComplete((result, failure) -> timer.cancel());
+    }
+
     /** Continues after a future that never fails. */
     public static <T> void then(CompletionStage<T> future, EventLoop loop, Consumer<T> next) {
         then(future, loop, next, failure -> {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.lag;
 
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupActivity;
 import io.flotilla.broker.group.GroupCoordinators;
@@ -30,6 +31,9 @@ public final class CommitReader {
     /** Bounds the heap that one measurement takes for groups without members. */
     private static final int MAX_IDLE_OFFSETS = 250_000;
 
+    /** Shorter than a {@link ReaderSurvey} waits, so that one unavailable share group does not hide this broker's other groups. */
+    private static final long SHARE_STATE_TIMEOUT_MS = 2_000;
+
     /**
      * The progress of the groups that were chosen.
      *
@@ -45,11 +49,13 @@ public final class CommitReader {
     private final GroupCoordinators groups;
     private final ShareOffsets shareOffsets;
     private final MetadataCache metadata;
+    private final EventLoop loop;
 
-    public CommitReader(GroupCoordinators groups, ShareOffsets shareOffsets, MetadataCache metadata) {
+    public CommitReader(GroupCoordinators groups, ShareOffsets shareOffsets, MetadataCache metadata, EventLoop loop) {
         this.groups = groups;
         this.shareOffsets = shareOffsets;
         this.metadata = metadata;
+        this.loop = loop;
     }
 
     /** Completes on any thread. Fails while a group coordinator loads; leaves out share groups whose state is unavailable. */
@@ -106,7 +112,9 @@ public final class CommitReader {
                             .flatMap(one -> one.shareGroups().stream())
                             .toList();
                     return Futures.gather(
-                                    shareGroups, group -> readShareGroup(group).exceptionally(failure -> List.of()))
+                                    shareGroups,
+                                    group -> Futures.orElse(
+                                            readShareGroup(group), List.of(), loop, SHARE_STATE_TIMEOUT_MS))
                             .thenApply(shared -> Stream.concat(all.stream().map(Coordinated::commits), shared.stream())
                                     .flatMap(List::stream)
                                     .filter(commit ->

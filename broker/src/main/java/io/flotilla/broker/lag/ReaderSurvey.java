@@ -112,9 +112,11 @@ public final class ReaderSurvey implements PartitionReaders {
                         .toList());
         CompletableFuture<List<ListReadersResponse>> responses = Futures.gather(
                 view.aliveBrokers(view.image()),
-                broker -> orElse(
+                broker -> Futures.orElse(
                         brokers.askBroker(broker.id(), ApiKey.LIST_READERS, request),
-                        ListReadersResponse.builder().build()));
+                        ListReadersResponse.builder().build(),
+                        loop,
+                        TIMEOUT_MS));
         Futures.then(responses, loop, all -> {
             Map<PartitionId, Map<String, Long>> positions = new HashMap<>();
             // Two brokers may answer for a group whose coordinator moves.
@@ -137,14 +139,7 @@ public final class ReaderSurvey implements PartitionReaders {
                     .thenAccept(first ->
                             moved.replaceAll((group, position) -> position == offset ? first.offset() : position));
         }
-        return orElse(reads.thenApply(nothing -> moved), positions);
-    }
-
-    /** Completes with the fallback if the future fails or takes too long. */
-    private <T> CompletableFuture<T> orElse(CompletableFuture<T> future, T fallback) {
-        CompletableFuture<T> bounded = future.exceptionally(failure -> fallback);
-        EventLoop.Timer timer = loop.schedule(() -> bounded.complete(fallback), TIMEOUT_MS);
-        return bounded.whenComplete((result, failure) -> timer.cancel());
+        return Futures.orElse(reads.thenApply(nothing -> moved), positions, loop, TIMEOUT_MS);
     }
 
     private void warnOfUnknownHolders(ReplicaView replica, Map<String, Long> positions) {

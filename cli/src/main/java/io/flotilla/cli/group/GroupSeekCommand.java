@@ -107,6 +107,9 @@ final class GroupSeekCommand implements Runnable {
                 throw new CommandException("group " + id + " exists as a " + group.type() + " group");
             }
             Seek seek = Seek.plan(client, group, partitions(client, group), position());
+            if (live) {
+                seek.missingOffsets().ifPresent(spec.commandLine().getErr()::println);
+            }
             GroupPause pause = new GroupPause(client, id);
             if (!dryRun
                     && (live || (!group.members().isEmpty() && pause.describe().isPresent()))) {

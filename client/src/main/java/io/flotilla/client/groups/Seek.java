@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,13 @@ public final class Seek {
         return targets.entrySet().stream()
                 .map(target -> new Step(target.getKey(), now.get(target.getKey()), target.getValue()))
                 .toList();
+    }
+
+    /** Returns a warning if the pause of {@link #applyLive} may skip records in partitions that this seek does not move. */
+    public Optional<String> missingOffsets() {
+        return group.missingOffsets(group.partitions().stream()
+                .filter(progress -> !targets.containsKey(progress.partition()))
+                .toList());
     }
 
     /** Sets the offsets. Fails if the group has members, which would overwrite them. */

@@ -122,6 +122,21 @@ final class GroupPauseTest {
         assertThat(cli.failure("group resume pause-mistyped")).contains("no group");
     }
 
+    @Test
+    @Tag("ci")
+    void aLiveSeekWarnsOfOtherPartitionsWithoutAnOffset() {
+        String name = "pause-uncommitted";
+        cli.out("topic create " + name + " -p 2");
+        cli.reading("a\n").out("produce " + name);
+        try (var consumer = clients.consumer(Map.of("group.id", name, "enable.auto.commit", false))) {
+            consumer.subscribe(List.of(name));
+            Clients.poll(consumer, 1);
+            assertThat(cli.run("group seek " + name + " --live --dry-run --to-end --partition 0 -t " + name)
+                            .errors())
+                    .contains("no offset in [" + name + "-1]");
+        }
+    }
+
     private void createWithRecords(String topic) {
         cli.out("topic create " + topic + " -p 1");
         cli.reading("a\nb\n").out("produce " + topic);

@@ -53,7 +53,7 @@ public final class MetricsComponent implements Component {
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
         EventLoop loop = parts.metadataLoop();
         LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
-        this.commits = new CommitReader(groups.coordinators(), shareOffsets, parts.metadata());
+        this.commits = new CommitReader(groups.coordinators(), shareOffsets, parts.metadata(), loop);
         this.describeQueue =
                 new DescribeQueueHandler(commits, probe, parts.environment().clock());
 
