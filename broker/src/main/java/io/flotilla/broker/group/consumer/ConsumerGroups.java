@@ -193,7 +193,7 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
             return ErrorCode.UNSUPPORTED_VERSION; // Before version 9 the client would not know STALE_MEMBER_EPOCH.
         }
         Progress<PartitionId> progress = group.progress(command.member().memberId());
-        if (context.isPaused(group.id()) && !isBusy(progress)) {
+        if (isPausedAt(group, progress.epoch()) && !isBusy(progress)) {
             return staleEpoch(member); // A late commit would overwrite a seek.
         }
         int epoch = command.generation();

@@ -296,6 +296,11 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         return !group(groupId).members().isEmpty();
     }
 
+    /** See {@link Targets#isPausedAt}. */
+    protected final boolean isPausedAt(Roster<G, M, T> group, int memberEpoch) {
+        return targets.isPausedAt(group, memberEpoch);
+    }
+
     @Override
     public final long emptySince(String groupId) {
         return group(groupId).targetTimestamp();

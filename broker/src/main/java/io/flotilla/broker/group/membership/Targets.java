@@ -30,6 +30,9 @@ final class Targets<G, M, T extends Comparable<T>> {
         /** The image against which the group's state was found current, in {@link #checkedEpoch}. */
         long checkedImage = Long.MIN_VALUE;
 
+        /** The last epoch of the latest pause that this coordinator has ended. */
+        int pausedEpoch = Integer.MIN_VALUE;
+
         int checkedEpoch;
         long delayedUntil;
         boolean computing;
@@ -64,6 +67,9 @@ final class Targets<G, M, T extends Comparable<T>> {
                 context.isPaused(groupId) ? rules.pausedState(change.group().state()) : Optional.empty();
         G state = paused.isPresent() ? paused.get() : currentState(change, plan, image);
         if (change.isAssignmentOutdated() || !state.equals(change.group().state())) {
+            if (hasPausedState(change.group())) {
+                plan.pausedEpoch = change.group().epoch();
+            }
             change.putEpoch(change.group().epoch() + 1, state);
         }
         if (change.group().epoch() > change.group().targetEpoch()) {
@@ -80,6 +86,20 @@ final class Targets<G, M, T extends Comparable<T>> {
             plan.checkedEpoch = epoch;
             plans.put(groupId, plan);
         });
+    }
+
+    /** Returns whether the group is paused, or a member in this epoch has had no assignment since a pause. */
+    boolean isPausedAt(Roster<G, M, T> group, int memberEpoch) {
+        Plan plan = plans.get(group.id());
+        return context.isPaused(group.id())
+                || hasPausedState(group)
+                || (plan != null && memberEpoch <= plan.pausedEpoch);
+    }
+
+    private boolean hasPausedState(Roster<G, M, T> group) {
+        return rules.pausedState(group.state())
+                .filter(paused -> paused.equals(group.state()))
+                .isPresent();
     }
 
     private G currentState(Change<G, M, T> change, Plan plan, MetadataImage image) {

@@ -70,6 +70,23 @@ final class PauseTest {
     }
 
     @Test
+    void aLateCommitCannotOverwriteASeekAfterTheResume() {
+        ConsumerBed.Client other = bed.client("b");
+        pause(true);
+        bed.settle(modern, other);
+        int pausedEpoch = modern.epoch;
+        assertThat(seek()).isEqualTo(ErrorCode.NONE);
+        pause(false);
+        bed.failOver();
+        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        other.beat();
+        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        bed.settle(modern, other);
+        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertThat(bed.commit(modern.id, modern.epoch, 0)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
     void aStaticMemberThatIsAwayDelaysNoSeekAndReturnsToNoPartitions() {
         ConsumerBed.Client first = bed.staticClient("a", "one");
         bed.settle(first);
