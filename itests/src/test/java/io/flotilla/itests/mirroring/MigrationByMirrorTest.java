@@ -62,8 +62,8 @@ final class MigrationByMirrorTest {
 
     @Test
     void applicationsProcessEachRecordOnceOnTheWayThereAndBack() throws Exception {
-        try (SecuredKafka source = new SecuredKafka("migration-by-mirror-kafka", 3);
-                SecuredCluster cluster = new SecuredCluster("migration-by-mirror-flotilla", 1, Map.of());
+        try (SecuredCluster cluster = new SecuredCluster("migration-by-mirror-flotilla", 1, Map.of());
+                SecuredKafka source = new SecuredKafka("migration-by-mirror-kafka", 3);
                 pipeline) {
             old = source;
             kafka = old.admin();
@@ -170,14 +170,14 @@ final class MigrationByMirrorTest {
     }
 
     private void goBackBeforeThePromotion() throws Exception {
-        // An open transaction stands for producers that have not moved: it keeps the promotion waiting.
+        // An open transaction stands for producers that have not moved.
         try (var producer =
                 kafka.clients().producer(Map.of("transactional.id", "shop", "transaction.timeout.ms", 600_000))) {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(ORDERS.topic(), "order" + (5 * STEP - 1)))
                     .get();
-            assertThat(run("Move the producers", 0)).contains("This would promote 1 topic", "Armed");
+            assertThat(run("Move the producers", 0)).contains("This would promote 1 topic", "Holding");
             assertThat(run("Go back before the promotion", 0)).contains("Cancelled the promotion of orders");
             producer.commitTransaction();
         }
