@@ -20,6 +20,9 @@ final class ReturnOutput implements MirrorReturn.Listener {
     private static final String NEVER_TRAVELS =
             "Users, ACLs, quotas, group settings, schemas and deletions of topics or records do not travel.";
 
+    /** A follower shows progress only if its next report takes this long. */
+    private static final Duration BEHIND = Duration.ofSeconds(10);
+
     private final String link;
     private final PrintWriter out;
     private final ProgressLine line;
@@ -57,6 +60,7 @@ final class ReturnOutput implements MirrorReturn.Listener {
     }
 
     void following(ReturnReport report) {
+        nextProgress = Duration.ofNanos(System.nanoTime() - startNanos).plus(BEHIND);
         if (json) {
             out.println(Json.line(toJson(report, positions(report))));
         } else {

@@ -101,6 +101,7 @@ final class ReturnToKafkaTest extends ReturnScenarios {
             source.produce(stray, "stray");
             target.produce(stray, "a", "b");
             awaitLog(stray + " is blocked: another producer has written to Kafka");
+            awaitLog("group offsets stop following");
             assertThat(end(there, stray)).isEqualTo(3);
 
             try (TransactionLoad load = new TransactionLoad(target, added.topic(), 1)) {
@@ -110,6 +111,38 @@ final class ReturnToKafkaTest extends ReturnScenarios {
             cli.out(command() + " --yes --topics " + added.topic());
             assertReturned(added);
         }
+    }
+
+    @Test
+    void aFollowerMovesNoGroupPastOutputThatAnOpenTransactionHoldsBack() throws Exception {
+        TopicPartition work = create("work", 1, Map.of());
+        promote();
+        var offsets = Map.of(work, new OffsetAndMetadata(2));
+        try (KafkaProducer<String, String> other = target.producer(Map.of("transactional.id", link))) {
+            other.initTransactions();
+            other.beginTransaction();
+            other.send(new ProducerRecord<>(work.topic(), "undecided")).get();
+            target.produce(work, "output");
+            get(here.alterConsumerGroupOffsets(link, offsets).all());
+            try (Background command = new Background(follower(), log())) {
+                awaitLog("Kafka follows 1 of 1");
+                assertThat(offsetsOnKafka()).isEmpty();
+                other.commitTransaction();
+                Await.untilAsserted(() -> assertThat(offsetsOnKafka()).isEqualTo(offsets));
+            }
+        }
+    }
+
+    @Test
+    void theWayStaysOpenAfterTheLinkIsDeleted() throws Exception {
+        TopicPartition orders = create("orders", 1, Map.of());
+        promote();
+        cli.out("mirror delete " + link);
+        target.produce(orders, "new");
+
+        cli.out(command() + " --yes");
+
+        assertReturned(orders);
     }
 
     @Test
@@ -207,7 +240,10 @@ final class ReturnToKafkaTest extends ReturnScenarios {
             producer.send(new ProducerRecord<>(busy.topic(), "undecided")).get();
 
             assertThat(incomplete(command() + " --yes"))
-                    .contains("still has members here", "an open transaction here", "is further in topic");
+                    .contains(
+                            "still has members here",
+                            "an open transaction here",
+                            "problem: group " + link + " is further in topic");
         }
         assertThat(end(there, busy)).isEqualTo(2);
         assertThat(offsetsOnKafka()).isEqualTo(further);

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends what was written since a link's promotion to its source, at the same offsets, and moves the groups back. It deletes nothing.
@@ -54,7 +55,9 @@ public final class MirrorReturn {
     private final ReturnReader reader;
     private final WriteLease lease;
     private final KafkaAppender appender;
-    private long progressNanos = System.nanoTime();
+
+    /** When the first failure since the last write happened. */
+    private @Nullable Long failingSinceNanos;
 
     public MirrorReturn(KafkaClient cluster, KafkaClient source, Selection selection, Listener listener) {
         this.here = new ClusterView(cluster, "this cluster");
@@ -106,7 +109,8 @@ public final class MirrorReturn {
             lease.renewIfDue();
             appender.checkEnds(catalog.matching(ReturnPartition::isOpen));
             ReturnGroups groups = new ReturnGroups(here, catalog, true, warnings::add);
-            List<String> problems = new ArrayList<>(save(groups));
+            saveProgress();
+            List<String> problems = new ArrayList<>(groups.moveTo(kafka));
             groups.active()
                     .forEach(group -> problems.add("group " + group
                             + " still has members here; stop them, or wait until their sessions expire"));
@@ -122,14 +126,19 @@ public final class MirrorReturn {
         return restarting(true, () -> {
             List<ReturnPartition> added = catalog.discover();
             lease.acquire();
+            ReturnGroups groups = new ReturnGroups(here, catalog, false, warnings::add);
             while (true) {
                 checks.locate(added, catalog::isOnKafka);
                 catalog.createMissing();
-                // Offsets are read before the copy and committed after it, so Kafka has the output for all input that
-                // they skip.
-                ReturnGroups groups = new ReturnGroups(here, catalog, false, warnings::add);
                 catchUp();
-                ReturnReport report = report(ReturnReport.State.OPEN, Map.of(), groups, save(groups));
+                saveProgress();
+                boolean movesGroups = groups.isOutputCopied();
+                List<String> problems = new ArrayList<>(movesGroups ? groups.moveTo(kafka) : List.of());
+                if (!catalog.matching(partition -> !partition.isOpen()).isEmpty()) {
+                    problems.add(
+                            "group offsets stop following, because a blocked partition may hold their output; --topics can leave it out");
+                }
+                ReturnReport report = report(ReturnReport.State.OPEN, Map.of(), groups, problems);
                 if (report.count(ReturnReport.State.OPEN) == 0) {
                     return report;
                 }
@@ -139,6 +148,9 @@ public final class MirrorReturn {
                     catchUp();
                 }
                 added = catalog.discover();
+                if (movesGroups) {
+                    groups = new ReturnGroups(here, catalog, false, warnings::add);
+                }
             }
         });
     }
@@ -148,7 +160,8 @@ public final class MirrorReturn {
             try {
                 return attempt.get();
             } catch (ClientException e) {
-                if (!e.retriable() || (!forever && System.nanoTime() - progressNanos > PATIENCE.toNanos())) {
+                failingSinceNanos = failingSinceNanos == null ? System.nanoTime() : failingSinceNanos;
+                if (!e.retriable() || (!forever && System.nanoTime() - failingSinceNanos > PATIENCE.toNanos())) {
                     throw e;
                 }
                 listener.retrying(String.valueOf(e.getMessage()));
@@ -181,21 +194,26 @@ public final class MirrorReturn {
         long total = remaining(open);
         Runnable progress = () -> listener.progress(
                 1 - (double) remaining(open) / total, "copying, " + Amounts.count(remaining(open), "offset") + " left");
+        List<PendingWrites> pending = reader.read(atPositions(partition -> partition.remaining() > 0));
         do {
-            List<PendingWrites> pending = atPositions(partition -> partition.remaining() > 0);
-            reader.read(pending);
+            pending.forEach(PendingWrites::blockIfUnreadable);
             pending.stream()
                     .filter(each -> each.hasCompactedGap() && each.end() > each.partition.tombstonesCheckedTo)
                     .forEach(each -> checks.verify(each.partition, progress));
-            lease.renewIfDue();
-            appender.checkEnds(catalog.matching(ReturnPartition::isOpen));
-            checks.claim(
-                    pending.stream().filter(each -> each.partition.isOpen()).toList());
-            while (appender.step(pending)) {
-                progressNanos = System.nanoTime();
-                progress.run();
-            }
-        } while (remaining(open) > 0);
+            List<PendingWrites> current =
+                    pending.stream().filter(each -> each.partition.isOpen()).toList();
+            pending = reader.readNextDuring(current, () -> write(current, progress));
+        } while (!pending.isEmpty());
+    }
+
+    private void write(List<PendingWrites> pending, Runnable progress) {
+        lease.renewIfDue();
+        appender.checkEnds(catalog.matching(ReturnPartition::isOpen));
+        checks.claim(pending.stream().filter(each -> each.partition.isOpen()).toList());
+        while (appender.step(pending)) {
+            failingSinceNanos = null;
+            progress.run();
+        }
     }
 
     private static long remaining(List<ReturnPartition> partitions) {
@@ -208,10 +226,8 @@ public final class MirrorReturn {
                 .toList();
     }
 
-    /** Commits the command's progress and the groups' offsets on Kafka. Returns what failed. */
-    private List<String> save(ReturnGroups groups) {
+    private void saveProgress() {
         checks.claim(atPositions(partition -> partition.isChecked && catalog.isOnKafka(partition.id)));
-        return groups.moveTo(kafka);
     }
 
     private List<String> busyTopics() {

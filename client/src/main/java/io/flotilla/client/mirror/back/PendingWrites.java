@@ -16,7 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Turns one fetch of a partition into the writes that take the same offsets on Kafka. For one thread. */
+/** Turns one fetch of a partition into the writes that take the same offsets on Kafka. For one thread at a time. */
 final class PendingWrites {
     private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
 
@@ -39,7 +39,12 @@ final class PendingWrites {
     /** In offset order, without gaps. No two runs of fillers are adjacent. */
     final Deque<Write> writes = new ArrayDeque<>();
 
+    /** Kept here, because the thread that reads must not change the partition. */
+    @Nullable
+    String readFailure;
+
     private long end;
+
     private boolean hasCompactedGap;
     private @Nullable RecordBatchBuilder merged;
 
@@ -51,6 +56,12 @@ final class PendingWrites {
     /** The offset after the last write. */
     long end() {
         return end;
+    }
+
+    void blockIfUnreadable() {
+        if (readFailure != null) {
+            partition.block(readFailure);
+        }
     }
 
     boolean hasCompactedGap() {
@@ -98,10 +109,9 @@ final class PendingWrites {
             return;
         }
         skipCompacted(record.offset());
-        // Half the limit, because compression can enlarge a batch.
-        if (merged != null
-                && merged.sizeInBytes() + maxBytes(record)
-                        > Math.min(MAX_MERGED_BYTES, partition.topic.maxBatchBytes() / 2)) {
+        // Compression, here or on Kafka, can enlarge a batch.
+        int limit = Math.min(MAX_MERGED_BYTES, partition.topic.maxBatchBytes() / 10 * 9);
+        if (merged != null && merged.sizeInBytes() + maxBytes(record) > limit) {
             endBatch();
         }
         if (merged == null) {

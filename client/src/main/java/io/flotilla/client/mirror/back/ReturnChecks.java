@@ -50,7 +50,7 @@ final class ReturnChecks {
                 partition.blockForStrayProducer(
                         "it ends at offset %d, and this cluster at %d".formatted(partition.position, partition.end));
             } else if (start > partition.position && !partition.topic.isRepartition()) {
-                partition.blockForRetention(start);
+                partition.block(ReturnPartition.expired(partition.position, start));
             } else {
                 compareUnconfirmed(
                         partition,

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -24,13 +25,13 @@ final class ReturnGroups {
 
     private final SortedMap<String, Map<TopicPartition, ClusterView.Commit>> commits = new TreeMap<>();
     private final List<String> active = new ArrayList<>();
+    private final Map<ReturnPartition, Long> highWatermarks = new HashMap<>();
     private final ReturnCatalog catalog;
-    private final Consumer<String> warnings;
 
     /** @param isFinal whether to wait for transactions that may still change the offsets of a stopped group */
     ReturnGroups(ClusterView here, ReturnCatalog catalog, boolean isFinal, Consumer<String> warnings) {
         this.catalog = catalog;
-        this.warnings = warnings;
+
         if (isFinal && !new Groups(here.client).listAvailable().leaderless().isEmpty()) {
             throw ClientException.network("some groups have no coordinator here");
         }
@@ -49,6 +50,16 @@ final class ReturnGroups {
                 }
             }
         }
+        List<ReturnPartition> open = catalog.matching(ReturnPartition::isOpen);
+        Map<TopicPartition, Long> ends =
+                here.highWatermarks(open.stream().map(each -> each.id).toList());
+        open.forEach(each -> highWatermarks.put(each, ends.getOrDefault(each.id, 0L)));
+    }
+
+    /** Whether Kafka has all that was written before these offsets. Until then, they would skip input whose output Kafka lacks. */
+    boolean isOutputCopied() {
+        return catalog.matching(each -> !each.isOpen() || each.position < highWatermarks.getOrDefault(each, 0L))
+                .isEmpty();
     }
 
     List<String> names() {
@@ -69,10 +80,10 @@ final class ReturnGroups {
 
     /** Commits the offsets on Kafka, also unchanged ones, which would expire there. Returns what failed. */
     List<String> moveTo(ClusterView kafka) {
-        List<String> problems = new ArrayList<>();
+        Set<String> problems = new TreeSet<>();
         commits.forEach((group, ours) -> {
             try {
-                move(kafka, group, ours);
+                move(kafka, group, ours, problems);
             } catch (ClientException e) {
                 if (e.retriable()) {
                     throw e;
@@ -83,10 +94,11 @@ final class ReturnGroups {
                                 : "on Kafka, " + e.getMessage());
             }
         });
-        return problems;
+        return List.copyOf(problems);
     }
 
-    private void move(ClusterView kafka, String group, Map<TopicPartition, ClusterView.Commit> ours) {
+    private void move(
+            ClusterView kafka, String group, Map<TopicPartition, ClusterView.Commit> ours, Set<String> problems) {
         Map<TopicPartition, ClusterView.Commit> theirs = kafka.commits(group, false);
         Map<TopicPartition, ClusterView.Commit> moving = new HashMap<>();
         ours.forEach((id, commit) -> catalog.find(id)
@@ -98,8 +110,9 @@ final class ReturnGroups {
                             partition.isSkipped ? partition.position : Math.min(commit.offset(), partition.position);
                     ClusterView.Commit existing = theirs.get(id);
                     if (existing != null && existing.offset() > offset) {
-                        warnings.accept(
-                                "group %s is further in topic %s on Kafka, and keeps those offsets; to rewind it, reset them there"
+                        // It was rewound here, or has worked there. Only the user knows which offset is right.
+                        problems.add(
+                                "group %s is further in topic %s on Kafka than here; delete its offsets in the cluster where they are wrong"
                                         .formatted(group, id.topic()));
                     } else {
                         moving.put(id, new ClusterView.Commit(offset, commit.metadata()));

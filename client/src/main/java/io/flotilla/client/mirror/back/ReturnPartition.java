@@ -50,9 +50,8 @@ final class ReturnPartition {
         block("another producer has written to Kafka (" + evidence + "); stop it. Offsets that it took cannot return");
     }
 
-    void blockForRetention(long start) {
-        block(
-                "Kafka ends at offset %d, but this cluster has deleted the records below %d; --follow copies records before they expire"
-                        .formatted(position, start));
+    static String expired(long kafkaEnd, long start) {
+        return "Kafka ends at offset %d, but this cluster has deleted the records below %d; --follow copies records before they expire"
+                .formatted(kafkaEnd, start);
     }
 }

@@ -11,11 +11,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
-/** Reads this cluster below the last stable offset. Blocks a partition that cannot be read. For one thread. */
+/** Reads this cluster below the last stable offset. For one thread. */
 final class ReturnReader {
-    private static final int LEADER_BYTES = 8 << 20;
-    private static final int PARTITION_BYTES = 1 << 20;
+    /** For all leaders together. */
+    private static final long FETCH_BYTES = 16 << 20;
+
+    /** Merges into one batch under Kafka's default limit. */
+    private static final int PARTITION_BYTES = 900_000;
+
+    private static final int MIN_PARTITION_BYTES = 128 << 10;
 
     /** Only a read from the object store waits, because each partition has records. */
     private static final int WAIT_MS = 5_000;
@@ -26,8 +33,8 @@ final class ReturnReader {
         this.here = here;
     }
 
-    /** Fetches once for each of these. Some get nothing if others fill the response. */
-    void read(List<PendingWrites> wanted) {
+    /** Fetches once for each of these. Some get nothing if others fill the response. Returns its argument. */
+    List<PendingWrites> read(List<PendingWrites> wanted) {
         Map<TopicPartition, PendingWrites> byId = new HashMap<>();
         wanted.forEach(each -> byId.put(each.partition.id, each));
         for (var response :
@@ -41,6 +48,27 @@ final class ReturnReader {
                                 fetched));
             }
         }
+        return wanted;
+    }
+
+    /** Reads what follows {@code current} on another thread, while this one does work that must not use this cluster. */
+    List<PendingWrites> readNextDuring(List<PendingWrites> current, Runnable work) {
+        List<PendingWrites> next = current.stream()
+                .filter(each -> each.end() < each.partition.end)
+                .map(each -> new PendingWrites(each.partition, each.end()))
+                .toList();
+        CompletableFuture<List<PendingWrites>> reading = next.isEmpty()
+                ? CompletableFuture.completedFuture(next)
+                : CompletableFuture.supplyAsync(() -> read(next));
+        try {
+            work.run();
+            return reading.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof ClientException failure ? failure : e;
+        } finally {
+            // Also after a failure, the other thread must be done with the client.
+            reading.exceptionally(failure -> next).join();
+        }
     }
 
     /** Counts what a partition needs from an offset to its end. Calls {@code progress} after each fetch. */
@@ -49,6 +77,7 @@ final class ReturnReader {
         for (long offset = start; offset < partition.end && partition.isOpen(); ) {
             PendingWrites pending = new PendingWrites(partition, offset);
             read(List.of(pending));
+            pending.blockIfUnreadable();
             work = work.then(pending.work());
             offset = pending.end();
             progress.run();
@@ -57,10 +86,11 @@ final class ReturnReader {
     }
 
     private FetchRequest request(List<TopicPartition> led, Map<TopicPartition, PendingWrites> byId) {
+        int share = (int) Math.min(PARTITION_BYTES, FETCH_BYTES / byId.size());
         return FetchRequest.builder()
                 .maxWaitMs(WAIT_MS)
                 .minBytes(1)
-                .maxBytes(LEADER_BYTES)
+                .maxBytes(share * led.size())
                 .isolationLevel(Isolation.READ_COMMITTED.code())
                 .topics(TopicPartition.nest(
                         led,
@@ -68,8 +98,7 @@ final class ReturnReader {
                                 .partition(id.partition())
                                 .fetchOffset(
                                         Objects.requireNonNull(byId.get(id)).end())
-                                // Equal shares let all partitions use the same requests to Kafka.
-                                .partitionMaxBytes(Math.min(PARTITION_BYTES, 2 * LEADER_BYTES / led.size()))
+                                .partitionMaxBytes(Math.max(share, MIN_PARTITION_BYTES))
                                 .build(),
                         (topic, partitions) -> FetchRequest.Topic.builder()
                                 .topic(topic)
@@ -88,7 +117,7 @@ final class ReturnReader {
             } else if (partition.topic.isRepartition()) {
                 pending.fillTo(start);
             } else {
-                partition.blockForRetention(start);
+                pending.readFailure = ReturnPartition.expired(pending.end(), start);
             }
             return;
         }
@@ -100,7 +129,7 @@ final class ReturnReader {
             if (e.retriable() && e.error() != ErrorCode.CORRUPT_MESSAGE) {
                 throw e;
             }
-            partition.block(String.valueOf(e.getMessage()));
+            pending.readFailure = e.getMessage();
         }
     }
 }
