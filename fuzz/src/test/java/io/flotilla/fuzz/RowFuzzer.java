@@ -3,6 +3,7 @@ package io.flotilla.fuzz;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.iceberg.rows.Decoding;
 import io.flotilla.iceberg.rows.SchemaLookup;
 import io.flotilla.iceberg.rows.TableLayout;
 import io.flotilla.iceberg.rows.TableReader;
@@ -10,6 +11,7 @@ import io.flotilla.iceberg.rows.TableWriter;
 import io.flotilla.schemas.Schemas;
 import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.Schema;
+import io.flotilla.schemas.model.SchemaFinder.Found;
 import io.flotilla.schemas.model.SchemaId;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
@@ -63,7 +65,7 @@ public final class RowFuzzer {
                 catalog.createNamespace(NAME.namespace());
                 Table table = catalog.createTable(NAME, TableLayout.schema(), TableLayout.spec());
                 table.updateSchema().addColumn("a", Types.IntegerType.get()).commit();
-                check(table, id -> schema, parts[parts.length - 1].getBytes(ISO_8859_1));
+                check(table, id -> new Found(id, schema, false), parts[parts.length - 1].getBytes(ISO_8859_1));
                 // All catalogs in memory share one store.
                 catalog.dropTable(NAME, true);
             }
@@ -72,7 +74,7 @@ public final class RowFuzzer {
 
     private static void check(Table table, SchemaLookup schemas, byte[] payload) {
         Record record = new Record(0, 0, null, Unpooled.wrappedBuffer(ID.frame(payload)), List.of());
-        try (TableWriter writer = new TableWriter(table, schemas, 1 << 20)) {
+        try (TableWriter writer = new TableWriter(table, new Decoding(schemas, null, true), 1 << 20)) {
             writer.write(0, record);
             table.newFastAppend().appendFile(writer.finish().get(0)).commit();
         }
