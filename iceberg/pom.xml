@@ -22,6 +22,7 @@
     <!-- Brings the AWS SDK for Iceberg's S3FileIO. -->
     <dependency><groupId>io.flotilla</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version></dependency>
+    <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-bundled-guava</artifactId><version>${iceberg.version}</version></dependency>
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-aws</artifactId><version>${iceberg.version}</version></dependency>
     <!-- Iceberg's SigV4 signing and Avro's container files use it without declaring it. -->
     <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version><scope>runtime</scope></dependency>

@@ -69,7 +69,10 @@ final class RandomChanges {
         }
         if (random.nextInt(30) == 0) {
             return new ClusterRestoreRecord(
-                    new UUID(0, random.nextInt(3)), new UUID(1, random.nextInt(3)), 1 + random.nextInt(3), List.of(7L));
+                    new UUID(0, random.nextInt(3)),
+                    new UUID(1, random.nextInt(3)),
+                    1 + random.nextInt(3),
+                    List.of(random.nextLong(100)));
         }
         TopicInfo recovered = state.topicsByName.get("topic." + random.nextInt(100));
         if (recovered != null) {
