@@ -33,7 +33,7 @@ class PlainValuesTest {
             cluster.createTopic("t", Map.of("iceberg.mode", "schema"));
             register(cluster, "payroll-value", "salary");
             producer.send(new ProducerRecord<>("t", "{\"page\":1}")).get();
-            producer.send(new ProducerRecord<>("t", "\0\0\0\0\1{}")).get();
+            producer.send(new ProducerRecord<>("t", "\0\0\0\0\1{\"salary\":1}")).get();
             cluster.awaitRows("flotilla.t", 0, List.of(0L, 1L));
 
             cluster.set("t", "iceberg.default.schema", "latest");
