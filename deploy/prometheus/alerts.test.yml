@@ -64,8 +64,8 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMemoryPoolRefusing",severity="warning",job="flotilla",instance="b1",pool="groups"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectStoreUnreachable",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaUploadsBehind",severity="warning",job="flotilla",instance="b1"}'}
-          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaBackupBehind",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectsLost",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaBackupBehind",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorStopped",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorSourceUnavailable",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorLag",severity="warning",job="flotilla",link="old"}'}
