@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/** Checks that a partition's log start passes no holder's position. The topic's bounds must be out of reach, and nobody may trim it. */
+/** Checks that a partition's log start passes no holder's position. The topic's bounds must be out of reach, and no client may trim it. */
 @NullMarked
 public final class HoldOracle {
     private final SimWorld world;

@@ -30,12 +30,17 @@ final class Targets<G, M, T extends Comparable<T>> {
         /** The image against which the group's state was found current, in {@link #checkedEpoch}. */
         long checkedImage = Long.MIN_VALUE;
 
-        /** The last epoch of the latest pause that this coordinator has ended. */
-        int pausedEpoch = Integer.MIN_VALUE;
+        /** The last epoch that may belong to an ended pause. */
+        int pausedEpoch;
 
         int checkedEpoch;
         long delayedUntil;
         boolean computing;
+
+        Plan(int groupEpoch) {
+            // The log does not say whether the previous coordinator had just ended a pause.
+            pausedEpoch = groupEpoch - 1;
+        }
     }
 
     /** @param drafts starts a change of a group; returns null if there is no such group */
@@ -59,7 +64,7 @@ final class Targets<G, M, T extends Comparable<T>> {
      */
     void advance(Change<G, M, T> change, MetadataImage image, int delayMs) {
         String groupId = change.group().id();
-        Plan plan = plans.getOrDefault(groupId, new Plan());
+        Plan plan = planOf(change.group());
         if (delayMs > 0) {
             plan.delayedUntil = context.clock().millis() + delayMs;
         }
@@ -88,12 +93,14 @@ final class Targets<G, M, T extends Comparable<T>> {
         });
     }
 
-    /** Returns whether the group is paused, or a member in this epoch has had no assignment since a pause. */
+    /** Returns whether the group is paused, or a member in this epoch may have had no assignment since a pause. */
     boolean isPausedAt(Roster<G, M, T> group, int memberEpoch) {
+        return context.isPaused(group.id()) || hasPausedState(group) || memberEpoch <= planOf(group).pausedEpoch;
+    }
+
+    private Plan planOf(Roster<G, M, T> group) {
         Plan plan = plans.get(group.id());
-        return context.isPaused(group.id())
-                || hasPausedState(group)
-                || (plan != null && memberEpoch <= plan.pausedEpoch);
+        return plan != null ? plan : new Plan(group.epoch());
     }
 
     private boolean hasPausedState(Roster<G, M, T> group) {

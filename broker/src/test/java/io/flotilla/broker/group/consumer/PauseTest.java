@@ -81,6 +81,10 @@ final class PauseTest {
         assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
         other.beat();
         assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        bed.failOver();
+        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        other.beat();
+        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
         bed.settle(modern, other);
         assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
         assertThat(bed.commit(modern.id, modern.epoch, 0)).isEqualTo(ErrorCode.NONE);
