@@ -85,6 +85,7 @@ final class GroupEvents implements GroupListener {
         replica.elected = newRole == Role.LEADER;
         replica.term = newTerm;
         replica.leaderId = leader;
+        replica.stateChanged();
         minInSync.membersChanged();
         if (lost) {
             shard.electionLog().lost(replica.name, newTerm, replica.group().electionCause());
@@ -203,6 +204,7 @@ final class GroupEvents implements GroupListener {
     void resign(ErrorCode error) {
         role = Role.FOLLOWER;
         replica.elected = false;
+        replica.stateChanged();
         setLeading(false);
         inSyncReport.changed(NodeSet.EMPTY);
         shard.announcer().offline(replica.id, !replica.closed);
@@ -214,6 +216,7 @@ final class GroupEvents implements GroupListener {
             return;
         }
         replica.leading = leading;
+        replica.stateChanged();
         reconciler.lead(leading);
         replica.mirror().reportChange();
         for (ReplicaListener listener : listeners) {

@@ -386,6 +386,7 @@ public final class Replica extends ReplicaView {
         highWatermark = log.offsetAfter(log.committedIndex());
         lastStableOffset = rules.lastStableOffset(log.lastStableOffset(), highWatermark);
         logStartOffset = log.logStartOffset();
+        stateChanged();
         if (!hasManifest && log.manifest().isUsed()) {
             hasManifest = true;
         }

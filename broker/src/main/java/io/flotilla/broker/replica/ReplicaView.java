@@ -59,6 +59,10 @@ public abstract class ReplicaView implements LedPartition {
 
     volatile boolean closed;
 
+    /** The {@link ReplicaWatch}es, which all wait for the next {@link #stateVersion}. */
+    final Waiters watches = new Waiters();
+
+    private volatile long stateVersion;
     private volatile long heldBytes;
     private volatile boolean everValidated;
 
@@ -93,6 +97,16 @@ public abstract class ReplicaView implements LedPartition {
     @Override
     public final ByteBufAllocator allocator() {
         return shard.allocator();
+    }
+
+    /** Rises after each change of the offsets, role, leader or configuration, and when the replica stops. Read it before those. */
+    public final long stateVersion() {
+        return stateVersion;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop writes
+    final void stateChanged() {
+        watches.advance(++stateVersion);
     }
 
     /** The term (leader epoch) of this replica. */
@@ -244,6 +258,7 @@ public abstract class ReplicaView implements LedPartition {
                 changed.logAppendTime() ? Long.MAX_VALUE : changed.timestampAfterMaxMs(),
                 changed.decompression().batchBytes(),
                 changed.decompression().recordBytes());
+        stateChanged();
     }
 
     /**
@@ -281,7 +296,7 @@ public abstract class ReplicaView implements LedPartition {
     /** Reads and searches committed records, tiered ones included. */
     public abstract ReplicaReads reads();
 
-    /** Lets fetches wait for records. */
+    /** Lets share fetches wait for records. */
     public abstract ReplicaWaiters waiters();
 
     /** Appends producers' batches and transaction markers. */

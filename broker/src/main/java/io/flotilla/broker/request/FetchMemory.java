@@ -10,7 +10,7 @@ public interface FetchMemory extends IntSupplier {
     /** The throttle time of a fetch that gets no records for lack of memory. */
     int THROTTLE_MS = 50;
 
-    /** Counts records that the request keeps in memory, until it is answered; a negative number frees them sooner. Call it on the connection's loop. */
+    /** Counts records that the request keeps in memory, until it is answered; a negative number frees them sooner. Any thread. */
     default void hold(int bytes) {}
 
     /** Has the connection encode this request's response, and send it so much later. */

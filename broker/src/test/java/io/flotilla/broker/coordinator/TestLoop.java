@@ -15,11 +15,20 @@ public final class TestLoop implements EventLoop, Clock {
     private long now = 1_000_000;
     private long scheduled;
     private long timersFired;
+    private long tasks;
+    private long wakeUps;
     private boolean running;
     private long skewMs;
 
     @Override
     public void execute(Runnable task) {
+        wakeUps += running ? 0 : 1;
+        executeLazily(task);
+    }
+
+    @Override
+    public void executeLazily(Runnable task) {
+        tasks++;
         ready.add(task);
     }
 
@@ -76,6 +85,19 @@ public final class TestLoop implements EventLoop, Clock {
     /** How many timers have gone off so far. */
     public long timersFired() {
         return timersFired;
+    }
+
+    public long timersScheduled() {
+        return scheduled;
+    }
+
+    public long tasksSubmitted() {
+        return tasks;
+    }
+
+    /** How many tasks came from outside the loop, not counting the lazy ones. */
+    public long wakeUps() {
+        return wakeUps;
     }
 
     private record Task(long at, long number, Runnable action) {}

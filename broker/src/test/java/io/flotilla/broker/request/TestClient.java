@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A client of one broker of a test cluster. What it asks and what it is told pass through their encoding. */
 public final class TestClient {
@@ -45,6 +46,8 @@ public final class TestClient {
     private final long connection = CONNECTIONS.incrementAndGet();
     private int maxFetchBytes = Integer.MAX_VALUE;
     private boolean memoryExhausted;
+    private Groups groups = Groups.NONE;
+    private Permissions permissions = Permissions.ALL;
     /** The delays that fetches have asked for, in milliseconds. */
     public final List<Integer> responseDelays = new ArrayList<>();
 
@@ -90,6 +93,12 @@ public final class TestClient {
         memoryExhausted = exhausted;
     }
 
+    /** Sets the sender's groups and rights, for requests that start from now on. */
+    public void authorize(Groups newGroups, Permissions newPermissions) {
+        groups = newGroups;
+        permissions = newPermissions;
+    }
+
     /** Replaces the memory for responses, for requests that start from now on. */
     public void setFetchMemory(FetchMemory memory) {
         fetchMemory = memory;
@@ -97,10 +106,14 @@ public final class TestClient {
 
     /** The metadata as all brokers know it. */
     public static MetadataCache metadata(TestCluster cluster) {
+        return metadata(cluster::image);
+    }
+
+    public static MetadataCache metadata(Supplier<MetadataImage> images) {
         return new MetadataCache() {
             @Override
             public MetadataImage image() {
-                return cluster.image();
+                return images.get();
             }
 
             @Override
@@ -120,8 +133,17 @@ public final class TestClient {
 
     /** What a broker answers fetches with. */
     public static FetchHandler fetches(TestCluster cluster, int broker, boolean rackAware) {
+        return fetches(cluster, broker, rackAware, cluster::image);
+    }
+
+    /** The cluster builds a new image for each call, whereas a broker keeps one until the metadata changes. */
+    public static FetchHandler fetches(
+            TestCluster cluster, int broker, boolean rackAware, Supplier<MetadataImage> images) {
         return new FetchHandler(
-                partitions(cluster, broker),
+                new Partitions(
+                        metadata(images),
+                        cluster.broker(broker).leaders(),
+                        cluster.broker(broker).replicas()),
                 new FetchSessions(
                         10,
                         MemoryPool.standalone(Pool.FETCH_SESSIONS, 1 << 30, cluster.loop::nanoTime),
@@ -171,8 +193,8 @@ public final class TestClient {
                 false,
                 "",
                 Principal.ANONYMOUS,
-                Groups.NONE,
-                Permissions.ALL,
+                groups,
+                permissions,
                 fetchMemory);
         Q request = (Q) handler.api().readRequest(body, version);
         return handler.attempt(context, request)

@@ -1,45 +1,43 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.FetchMemory;
+import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.model.ReadResult;
-import io.flotilla.raft.quorum.NodeSet;
-import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.Message;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One fetch under way: looks what is there; if that is too little, waits until more is committed or time is up, and looks
- * again. Partitions are read one after the other, so that the byte limit holds. Lives on the connection's loop.
+ * One fetch under way. It makes a pass over its session's active partitions. If that finds too little, it waits until a replica changes
+ * or time is up, and makes another. Partitions are read one after the other, so that the byte limit holds.
+ *
+ * <p>It runs on one loop at a time. It wakes on the loop of the replica that changed, moves to the loop of each replica that it reads,
+ * and ends on the request's loop. So a commit crosses threads at most once on its way to a waiting consumer.
  */
 final class Fetch {
     /** How often a long wait checks whether a replica has lost its leader. */
     private static final int LEADER_CHECK_MS = 1_000;
 
-    private final EventLoop loop;
-    private final Partitions partitions;
-    private final List<FetchPart> parts = new ArrayList<>();
-    private final NodeSet nearer;
-    private final Limits limits;
-    private final long deadlineNanos;
-    private final CompletableFuture<Void> done = new CompletableFuture<>();
-    private EventLoop.Timer timer;
-    private boolean timeUp;
-    private boolean waiting;
-    private int bytes;
-    /** The limit of the answer, lowered whenever the broker is found short of memory. */
-    private int maxBytes;
-    /** The part of {@link #bytes} that counts against the broker's memory already. */
-    private int heldBytes;
+    private static final Comparator<FetchPart> BY_TURN = Comparator.comparingLong(part -> part.wanted.turn);
+
+    private enum State {
+        RUNNING,
+        /** Running or about to, and something has changed since the last pass began. */
+        WOKEN,
+        /** No loop runs the fetch. The thread that ends this state resumes it. */
+        WAITING
+    }
 
     /**
      * How much to wait for and to return.
@@ -47,58 +45,78 @@ final class Fetch {
      * @param minBytes to wait for
      * @param maxBytes limit of the whole answer, save that one batch may exceed it
      * @param maxWaitMs how long to wait for {@code minBytes}
-     * @param readCommitted whether to stop at the last stable offset
-     * @param memory the most bytes that the broker has memory for now
      */
-    record Limits(int minBytes, int maxBytes, int maxWaitMs, boolean readCommitted, FetchMemory memory) {}
+    record Limits(int minBytes, int maxBytes, int maxWaitMs) {}
 
-    /**
-     * @param wanted what to fetch, in the order it is to be served
-     * @param nearer brokers nearer to the consumer than this one
-     */
+    private final RequestContext context;
+    private final FetchMemory memory;
+    private final Partitions partitions;
+    private final MetadataImage image;
+    private final FetchSession session;
+    private final FetchSession.Reader reader;
+    private final Limits limits;
+    private final Clock clock;
+    private final long startNanos;
+    private final AtomicReference<State> state = new AtomicReference<>(State.RUNNING);
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+    /** What a pass visits. Idle partitions leave it when the fetch waits. */
+    private final List<FetchPart> parts = new ArrayList<>();
+
+    /** The loop that runs the fetch now. */
+    private EventLoop loop;
+
+    private EventLoop.Timer timer;
+    private volatile boolean timerFired;
+    private boolean timeUp;
+    private int bytes;
+    /** The limit of the answer, lowered whenever the broker is found short of memory. */
+    private int maxBytes;
+    /** The part of {@link #bytes} that counts against the broker's memory already. */
+    private int heldBytes;
+
+    // The last topic that was looked up. Its partitions mostly follow each other.
+    private SessionPartition.Key lastKey;
+    private TopicInfo topic;
+    private boolean allowed;
+
     Fetch(
-            EventLoop loop,
+            RequestContext context,
             Partitions partitions,
-            Permissions permissions,
-            List<FetchSession.Wanted> wanted,
-            NodeSet nearer,
+            FetchSession session,
+            FetchSession.Reader reader,
             Limits limits,
-            long nowNanos) {
-        this.loop = loop;
+            Clock clock) {
+        this.context = context;
+        this.memory = context.maxFetchBytes();
+        this.loop = context.loop();
         this.partitions = partitions;
-        this.nearer = nearer;
+        this.image = partitions.image();
+        this.session = session;
+        this.reader = reader;
         this.limits = limits;
         this.maxBytes = limits.maxBytes();
-        this.deadlineNanos = nowNanos + limits.maxWaitMs() * 1_000_000L;
-        this.timeUp = limits.maxWaitMs() <= 0;
-        MetadataImage image = partitions.image();
-        TopicInfo topic = null;
-        boolean allowed = false;
-        FetchSession.Key last = null;
-        for (FetchSession.Wanted partition : wanted) {
-            FetchSession.Key key = partition.key;
-            boolean byId = !Message.ZERO_UUID.equals(key.topicId());
-            if (last == null || !last.isOfTopic(key)) {
-                topic = Partitions.topic(image, key.topic(), key.topicId());
-                allowed = Partitions.allows(permissions, Operation.READ, topic, key.topic(), byId);
-            }
-            last = key;
-            parts.add(new FetchPart(
-                    partition,
-                    allowed ? partitions.find(topic, byId, key.partition()) : Partitions.Found.DENIED,
-                    limits.readCommitted()));
-        }
-        if (!timeUp) {
-            startTimer(limits.maxWaitMs());
-        }
+        this.clock = clock;
+        this.startNanos = clock.nanoTime();
     }
 
-    /**
-     * Starts; the future completes on the connection's loop with one answer per partition wanted, in their order.
-     *
-     * @param version of the response
-     */
-    CompletableFuture<List<FetchResponse.Partition>> run(short version) {
+    /** Starts. The future succeeds on the request's loop, and each active partition of the session then has its {@link FetchPart}. */
+    CompletableFuture<Void> run() {
+        Steps.take(done, this::start);
+        return done.whenComplete((nothing, failure) -> {
+            if (timer != null) {
+                timer.cancel();
+            }
+            if (failure != null) {
+                parts.forEach(FetchPart::reset);
+            }
+        });
+    }
+
+    private void start() {
+        session.begin(image, reader, this::wake);
+        session.active().forEach(this::include);
+        includeChanged();
         List<CompletableFuture<Void>> confirmations = new ArrayList<>(0);
         for (FetchPart part : parts) {
             if (part.mustBeCurrent() || part.awaitsFirstCommit()) {
@@ -106,119 +124,157 @@ final class Fetch {
             }
         }
         if (confirmations.isEmpty()) {
-            look(0);
+            readFrom(0);
         } else {
             CompletableFuture.allOf(confirmations.toArray(CompletableFuture[]::new))
-                    .thenRun(() -> look(0));
-        }
-        return done.handle((nothing, failure) -> {
-            if (failure != null) {
-                waiting = false;
-                parts.forEach(FetchPart::reset);
-                throw new CompletionException(failure);
-            }
-            return answers(version);
-        });
-    }
-
-    private List<FetchResponse.Partition> answers(short version) {
-        List<FetchResponse.Partition> answers = new ArrayList<>(parts.size());
-        for (FetchPart part : parts) {
-            answers.add(part.answer(partitions, version));
-        }
-        return answers;
-    }
-
-    private void startTimer(int remainingMs) {
-        timer = remainingMs <= LEADER_CHECK_MS
-                ? loop.schedule(this::timeIsUp, remainingMs)
-                : loop.schedule(() -> checkLeaders(remainingMs - LEADER_CHECK_MS), LEADER_CHECK_MS);
-    }
-
-    private void checkLeaders(int remainingMs) {
-        if (parts.stream().anyMatch(FetchPart::isLeaderless)) {
-            timeIsUp();
-        } else {
-            startTimer(remainingMs);
+                    .thenRun(() -> Steps.take(done, this::nextPass));
         }
     }
 
-    private void timeIsUp() {
-        timeUp = true;
-        if (waiting) {
-            lookAgain();
+    private void includeChanged() {
+        for (SessionPartition changed = session.pollChanged(); changed != null; changed = session.pollChanged()) {
+            include(changed);
+        }
+        parts.sort(BY_TURN);
+    }
+
+    private void include(SessionPartition partition) {
+        if (partition.part == null) {
+            partition.part = new FetchPart(partition, find(partition.key), reader);
+        }
+        if (!partition.part.pending) {
+            partition.part.pending = true;
+            parts.add(partition.part);
         }
     }
 
-    private void lookAgain() {
-        waiting = false;
-        onTheirLoops(FetchPart::stopWaiting);
+    private Partitions.Found find(SessionPartition.Key key) {
+        boolean byId = !Message.ZERO_UUID.equals(key.topicId());
+        if (lastKey == null || !lastKey.isOfTopic(key)) {
+            lastKey = key;
+            topic = Partitions.topic(image, key.topic(), key.topicId());
+            allowed = Partitions.allows(context.permissions(), Operation.READ, topic, key.topic(), byId);
+        }
+        return allowed ? partitions.find(topic, byId, key.partition()) : Partitions.Found.DENIED;
+    }
+
+    /** Asks for another pass, which starts on the given loop if the fetch waits. Any thread. */
+    private void wake(EventLoop on) {
+        if (state.getAndSet(State.WOKEN) == State.WAITING) {
+            continueOn(on, this::nextPass);
+        }
+    }
+
+    /** Hands the fetch over to a task. The caller must not touch it afterwards. */
+    private void continueOn(EventLoop next, Runnable step) {
+        loop = next;
+        next.execute(() -> Steps.take(done, step));
+    }
+
+    private void nextPass() {
+        state.set(State.RUNNING);
+        includeChanged();
         shrink();
-        look(0);
+        readFrom(0);
     }
 
-    /** Reads partitions from this one on; comes back here when a read that had to wait for the disk is done. */
-    private void look(int from) {
-        Steps.take(done, () -> readFrom(from));
-    }
-
+    /** Goes on with the pass from this partition. */
     private void readFrom(int from) {
-        for (int i = from; i < parts.size(); i++) {
-            FetchPart part = parts.get(i);
+        int next = from;
+        while (next < parts.size()) {
+            int number = next;
+            FetchPart part = parts.get(number);
             part.check();
             if (part.isDoubtful()) {
-                int again = i;
-                part.confirm(loop).thenRun(() -> look(again));
+                part.confirm(loop).thenRun(() -> Steps.take(done, () -> readFrom(number)));
                 return;
             }
             int room = maxBytes - bytes;
-            if (room > 0 && part.hasRecords() || part.mayRedirect(nearer)) {
-                CompletableFuture<ReadResult> read = part.read(nearer, room, bytes == 0);
-                if (!read.isDone()) {
-                    int number = i;
-                    read.whenComplete((result, failure) ->
-                            loop.dispatch(() -> Steps.take(done, () -> readOn(number, part.take(result, failure)))));
+            if (room > 0 && part.hasRecords() || part.mayRedirect()) {
+                if (!part.home().inEventLoop()) {
+                    continueOn(part.home(), () -> readFrom(number));
                     return;
                 }
-                read.whenComplete((result, failure) -> bytes += part.take(result, failure));
+                CompletableFuture<ReadResult> read = part.read(room, bytes == 0);
+                if (!read.isDone()) {
+                    read.whenComplete((result, failure) -> loop.dispatch(() -> Steps.take(
+                            done, () -> readFrom(hold(part, part.take(result, failure)) ? number + 1 : number))));
+                    return;
+                }
+                int size = read.handle(part::take).join();
+                if (context.loop().inEventLoop()) {
+                    bytes += size;
+                } else if (!hold(part, size)) {
+                    continue;
+                }
             }
+            next++;
         }
-        if (shrink() && bytes - heldBytes > maxBytes) {
-            // Fetches that wake together have all read before the first response counts against the memory.
-            dropRecords();
-            readFrom(0);
-        } else if (timeUp || bytes >= Math.min(limits.minBytes(), maxBytes) || isUrgent()) {
+        endPass();
+    }
+
+    /**
+     * Counts a read against the broker's memory at once, because other fetches may read before this one responds.
+     *
+     * @return false if memory has become short, and the partition must be read again with a lower limit
+     */
+    private boolean hold(FetchPart part, int size) {
+        if (shrink() && (long) bytes + size > maxBytes) {
+            part.reset();
+            return false;
+        }
+        bytes += size;
+        if (!part.isInFiles()) {
+            heldBytes += size;
+            memory.hold(size);
+        }
+        return true;
+    }
+
+    private void endPass() {
+        long remainingMs = limits.maxWaitMs() - TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos);
+        boolean fired = timerFired;
+        timeUp |= remainingMs <= 0 || fired && parts.stream().anyMatch(FetchPart::isLeaderless);
+        if (!timeUp && bytes < Math.min(limits.minBytes(), maxBytes) && !isUrgent()) {
+            if (timer == null || fired) {
+                timerFired = false;
+                timer = context.loop().schedule(this::onTimer, Math.min(remainingMs, LEADER_CHECK_MS));
+            }
+            await();
+        } else if (loop == context.loop()) {
             finish();
         } else {
-            // They are read again with what has come: until then nobody is to pay for them with memory.
-            dropRecords();
-            waiting = true;
-            Runnable wake = this::wake;
-            onTheirLoops(part -> part.await(loop, deadlineNanos, wake));
+            continueOn(context.loop(), this::finish);
         }
     }
 
-    /** Goes on after a read of so many bytes that took a while. It counts at once, because other fetches read meanwhile. */
-    private void readOn(int number, int read) {
-        FetchPart part = parts.get(number);
-        if (shrink() && (long) bytes + read > maxBytes) {
-            part.reset();
-            readFrom(number);
-            return;
+    private void onTimer() {
+        timerFired = true;
+        wake(context.loop());
+    }
+
+    private void await() {
+        // They are read again with what has come: until then nobody is to pay for them with memory.
+        dropRecords();
+        TaskBatch tasks = new TaskBatch();
+        Runnable downloaded = () -> wake(context.loop());
+        for (FetchPart part : parts) {
+            part.watch(session, tasks);
+            part.awaitDownload(downloaded);
+            part.pending = !part.isIdle();
         }
-        bytes += read;
-        if (!part.isInFiles()) {
-            heldBytes += read;
-            limits.memory().hold(read);
+        parts.removeIf(part -> !part.pending);
+        tasks.post();
+        if (!state.compareAndSet(State.RUNNING, State.WAITING)) {
+            continueOn(loop, this::nextPass);
         }
-        readFrom(number + 1);
     }
 
     private void dropRecords() {
         parts.forEach(FetchPart::reset);
         bytes = 0;
         if (heldBytes > 0) {
-            limits.memory().hold(-heldBytes);
+            memory.hold(-heldBytes);
             heldBytes = 0;
         }
     }
@@ -226,36 +282,8 @@ final class Fetch {
     /** Returns whether the limit fell. */
     private boolean shrink() {
         int before = maxBytes;
-        maxBytes = Math.min(before, limits.memory().getAsInt());
+        maxBytes = Math.min(before, memory.getAsInt());
         return maxBytes < before;
-    }
-
-    /** Does something for each partition on its loop: one task for all that are on the same one. */
-    private void onTheirLoops(Consumer<FetchPart> action) {
-        for (int i = 0; i < parts.size(); i++) {
-            EventLoop home = parts.get(i).home();
-            if (home != null && isFirstOf(home, i)) {
-                int first = i;
-                home.dispatch(() -> forEachOf(home, first, action));
-            }
-        }
-    }
-
-    private boolean isFirstOf(EventLoop home, int number) {
-        for (int i = 0; i < number; i++) {
-            if (parts.get(i).home() == home) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void forEachOf(EventLoop home, int first, Consumer<FetchPart> action) {
-        for (int i = first; i < parts.size(); i++) {
-            if (parts.get(i).home() == home) {
-                action.accept(parts.get(i));
-            }
-        }
     }
 
     private boolean isUrgent() {
@@ -267,18 +295,15 @@ final class Fetch {
         return false;
     }
 
-    private void wake() {
-        if (waiting) {
-            lookAgain();
-        }
-    }
-
     private void finish() {
-        if (timer != null) {
-            timer.cancel();
+        if (shrink() && bytes - heldBytes > maxBytes) {
+            // Fetches that wake together have all read before the first response counts against the memory.
+            dropRecords();
+            readFrom(0);
+            return;
         }
-        for (int i = 0; i < parts.size(); i++) {
-            parts.get(i).finish(timeUp);
+        for (FetchPart part : parts) {
+            part.finish(timeUp);
         }
         done.complete(null);
     }

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
 
 /**
  * Fetch (1), versions 4 to 18: committed records, from any replica, up to its high watermark or, for {@code read_committed}, its
@@ -71,14 +70,16 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             throw new ApiException(ErrorCode.INVALID_REQUEST, "replicas are replicated by Raft, not by Fetch");
         }
         boolean readCommitted = IsolationLevel.isReadCommitted(request.isolationLevel());
-        FetchSessions.Opened found =
-                sessions.open(request, context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS, context.principal());
+        FetchSessions.Opened found = sessions.open(
+                request,
+                context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS,
+                context.principal(),
+                context.connectionId());
         if (found instanceof FetchSessions.Opened.Session opened) {
             long heapBytes = WaitingFetches.heapBytes(opened.session().size(), heapBytes(request));
             if (context.maxFetchBytes().isExhausted() || waiting.mustThrottle(heapBytes)) {
                 return CompletableFuture.completedFuture(throttled(opened));
             }
-            List<FetchSession.Wanted> wanted = opened.session().wanted();
             // One batch is sent in any case, unless the client is over its quota: then it only learns how long to
             // pause.
             int maxBytes = Math.min(
@@ -92,40 +93,45 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                     quotas.fetchBytes(context.principal(), context.clientId(), context.connectionId()));
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
             int maxWaitMs = Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs();
-            IntFunction<CompletableFuture<FetchResponse>> fetch = waitMs -> {
-                Fetch.Limits limits = new Fetch.Limits(
-                        Math.min(request.minBytes(), maxBytes),
-                        maxBytes,
-                        waitMs,
-                        readCommitted,
-                        context.maxFetchBytes());
-                return new Fetch(
-                                context.loop(),
-                                partitions,
-                                context.permissions(),
-                                wanted,
-                                nearer,
-                                limits,
-                                clock.nanoTime())
-                        .run(context.apiVersion())
-                        .thenApply(answers -> respond(context, opened, wanted, answers));
-            };
-            boolean waits = Math.min(request.minBytes(), maxBytes) > 0 && !wanted.isEmpty();
+            FetchSession.Reader reader = new FetchSession.Reader(context.requester(), nearer, readCommitted);
+            int minBytes = Math.min(request.minBytes(), maxBytes);
+            boolean waits = minBytes > 0 && opened.session().size() > 0;
             return waiting.run(
                     context.maxFetchBytes(),
                     heapBytes,
                     maxWaitMs,
-                    fetch,
+                    waitMs -> fetch(context, opened, reader, new Fetch.Limits(minBytes, maxBytes, waitMs)),
                     waits ? FetchHandler::isEmpty : response -> false);
         }
         ErrorCode refused = ((FetchSessions.Opened.Refused) found).error();
         return CompletableFuture.completedFuture(error(context, request, refused, null));
     }
 
+    private CompletableFuture<FetchResponse> fetch(
+            RequestContext context,
+            FetchSessions.Opened.Session opened,
+            FetchSession.Reader reader,
+            Fetch.Limits limits) {
+        return new Fetch(context, partitions, opened.session(), reader, limits, clock)
+                .run()
+                .thenApply(nothing -> respond(context, opened, reader.readCommitted()))
+                .whenComplete((response, failure) -> {
+                    if (failure != null) {
+                        sessions.remove(opened.session());
+                    }
+                    sessions.close(opened.session());
+                });
+    }
+
+    @Override
+    public void disconnected(long connectionId) {
+        sessions.removeImplicit(connectionId);
+    }
+
     /** Kafka's response to a throttled fetch: no partitions, and no new session. The consumer pauses and fetches again. */
     private FetchResponse throttled(FetchSessions.Opened.Session opened) {
         sessions.close(opened.session());
-        if (!opened.incremental()) {
+        if (!opened.incremental() && opened.responseId() != FetchSessions.NO_SESSION) {
             sessions.remove(opened.session());
         }
         return FetchResponse.builder()
@@ -157,20 +163,22 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         return 2 * chars + WaitingFetches.ELEMENT_BYTES * elements;
     }
 
-    private FetchResponse respond(
-            RequestContext context,
-            FetchSessions.Opened.Session opened,
-            List<FetchSession.Wanted> wanted,
-            List<FetchResponse.Partition> answers) {
+    private FetchResponse respond(RequestContext context, FetchSessions.Opened.Session opened, boolean readCommitted) {
         List<FetchResponse.Topic> responses = new ArrayList<>();
+        List<FetchResponse.Partition> withLeader = new ArrayList<>(0);
         List<FetchResponse.Partition> ofTopic = null;
-        FetchSession.Key last = null;
-        for (int i = 0; i < answers.size(); i++) {
-            FetchResponse.Partition answer = answers.get(i);
-            FetchSession.Wanted partition = wanted.get(i);
+        SessionPartition.Key last = null;
+        for (SessionPartition partition :
+                opened.incremental() ? opened.session().active() : opened.named()) {
+            FetchResponse.Partition answer = partition.part == null
+                    ? partition.lastAnswer(readCommitted)
+                    : partition.part.answer(partitions, context.apiVersion());
+            if (answer.currentLeader().leaderId() >= 0) {
+                withLeader.add(answer);
+            }
             boolean news = partition.isNews(answer);
             if (opened.incremental() && isReadable(answer.records())) {
-                opened.session().served(partition);
+                opened.session().moveToEnd(partition);
             }
             if (news || !opened.incremental()) {
                 if (last == null || !last.isOfTopic(partition.key)) {
@@ -181,17 +189,18 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                 ofTopic.add(answer);
             }
         }
-        sessions.close(opened.session());
         return FetchResponse.builder()
                 .sessionId(opened.responseId())
                 .responses(responses)
                 .nodeEndpoints(
-                        context.apiVersion() < FIRST_VERSION_WITH_ENDPOINTS ? List.of() : endpoints(context, answers))
+                        context.apiVersion() < FIRST_VERSION_WITH_ENDPOINTS
+                                ? List.of()
+                                : endpoints(context, withLeader))
                 .build();
     }
 
     /** A topic's partitions that follow each other; more of them may follow after those of another topic. */
-    private static FetchResponse.Topic topic(FetchSession.Key key, List<FetchResponse.Partition> partitions) {
+    private static FetchResponse.Topic topic(SessionPartition.Key key, List<FetchResponse.Partition> partitions) {
         return FetchResponse.Topic.builder()
                 .topic(key.topic())
                 .topicId(key.topicId())
@@ -207,7 +216,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         Map<Integer, FetchResponse.NodeEndpoint> endpoints = null;
         for (FetchResponse.Partition answer : answers) {
             int leader = answer.currentLeader().leaderId();
-            BrokerInfo broker = leader < 0 ? null : partitions.broker(leader);
+            BrokerInfo broker = partitions.broker(leader);
             HostPort address = broker == null ? null : broker.address(context.listener());
             if (address != null) {
                 endpoints = endpoints == null ? new TreeMap<>() : endpoints;
@@ -224,7 +233,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         return endpoints == null ? List.of() : List.copyOf(endpoints.values());
     }
 
-    /** Each fetch checks all topics of its session again, so a revoked right ends a running consumer. */
+    /** A fetch checks all topics of its session again after a change of the metadata, so a revoked right ends a running consumer. */
     @Override
     public Access<FetchRequest, FetchResponse> access() {
         return Access.checkedByHandler();

@@ -3,11 +3,10 @@ package io.flotilla.broker.api.data;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.replica.Waiters;
-import io.flotilla.broker.request.Steps;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.index.EpochEnd;
+import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
@@ -20,8 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One partition of a fetch under way: what is wanted, and what has been found so far. Lives on the connection's loop, except
- * for {@link #read}, {@link #await} and {@link #stopWaiting}.
+ * One partition of a fetch under way: what is wanted, and what has been found so far. Used by its {@link Fetch} only.
  *
  * <p>Any replica serves what it knows to be committed. A follower may know less than the consumer does, of offsets and of
  * leader epochs; the consumer then waits for it to catch up, and is sent back to the leader only when it does not.
@@ -31,17 +29,22 @@ final class FetchPart {
     private static final short FIRST_VERSION_WITH_OFFSET_NOT_AVAILABLE = 11;
     private static final short FIRST_VERSION_WITH_LEADERS = 12;
 
-    private final FetchSession.Wanted wanted;
+    final SessionPartition wanted;
+
+    /** Whether the fetch visits it in its next pass. */
+    boolean pending;
+
     private final Partitions.Found found;
     private final boolean readCommitted;
+    private final NodeSet nearer;
     private ErrorCode error = ErrorCode.NONE;
     /** The high watermark that was looked at; what is committed past it is news. */
     private long highWatermark;
     /** Where reading ended then: at the last stable offset for {@code read_committed}, else at the high watermark. */
     private long readableEnd;
 
-    /** The term that was looked at. */
-    private int term;
+    /** The version of the replica's state that was looked at. */
+    private long seenVersion;
     /** The consumer knows of more than this replica does. */
     private boolean behind;
 
@@ -51,12 +54,10 @@ final class FetchPart {
     private List<FetchResponse.AbortedTransaction> aborted = List.of();
     /** However long the consumer waits, it gets no more of this partition at once. */
     private boolean full;
-    /** Made for the first wait and used for each; touched on the replica's loop only. */
-    private Waiters.Wait wait;
 
     /** What the last read waits for, or null. */
     private CompletableFuture<Void> download;
-    /** The download that will wake the fetch; touched on the replica's loop only. */
+    /** The download that will wake the fetch. */
     private CompletableFuture<Void> awaitedDownload;
     /** The object store has failed a read. The consumer hears of it only when the fetch ends, so that it does not retry in a tight loop. */
     private boolean storeFailed;
@@ -66,16 +67,18 @@ final class FetchPart {
     /** Whether a quorum has confirmed that what is known here is not out of date; null while it was not asked. */
     private Boolean confirmed;
 
-    FetchPart(FetchSession.Wanted wanted, Partitions.Found found, boolean readCommitted) {
+    FetchPart(SessionPartition wanted, Partitions.Found found, FetchSession.Reader reader) {
         this.wanted = wanted;
         this.found = found;
-        this.readCommitted = readCommitted;
+        this.readCommitted = reader.readCommitted();
+        this.nearer = reader.nearer();
     }
 
     /** Looks whether this replica can serve what is wanted. */
     void check() {
         behind = false;
         ReplicaView replica = found.replica();
+        seenVersion = replica == null ? 0 : replica.stateVersion();
         error = found.error();
         if (error == ErrorCode.NONE && !replica.isServing()) {
             error = replica.unavailable();
@@ -93,7 +96,6 @@ final class FetchPart {
         long stable = replica.lastStableOffset();
         highWatermark = replica.highWatermark();
         readableEnd = readCommitted ? stable : highWatermark;
-        term = replica.term();
         ErrorCode epoch = Partitions.checkEpoch(replica, wanted.request.currentLeaderEpoch());
         if (epoch == ErrorCode.UNKNOWN_LEADER_EPOCH && !knowsTheEnd) {
             behind = true;
@@ -131,13 +133,23 @@ final class FetchPart {
     }
 
     /** Whether somebody nearer to the consumer may have what is wanted. */
-    boolean mayRedirect(NodeSet nearer) {
+    boolean mayRedirect() {
         return error == ErrorCode.NONE && !nearer.isEmpty() && found.replica().isLeading();
     }
 
     /** Whether there is something that the consumer must hear of at once. */
     boolean isUrgent() {
         return error != ErrorCode.NONE || diverging != null || readFrom != NearestReplica.LEADER;
+    }
+
+    /** Whether this fetch has nothing to do for the partition until its replica changes. */
+    boolean isIdle() {
+        return !isUrgent() && !behind && !hasRecords() && !mayRedirect() && !isLeaderless();
+    }
+
+    /** Whether the same holds for later fetches. */
+    boolean mayPark() {
+        return isIdle() && !mustBeCurrent() && !awaitsFirstCommit();
     }
 
     /** Whether no waiting would make the answer longer. */
@@ -178,7 +190,7 @@ final class FetchPart {
     /**
      * Has a quorum confirm that what this replica knows is not out of date, and waits until it is not (ReadIndex).
      *
-     * @return completes on the connection's loop
+     * @return completes on the given loop
      */
     CompletableFuture<Void> confirm(EventLoop loop) {
         ReplicaView replica = found.replica();
@@ -201,29 +213,11 @@ final class FetchPart {
     /**
      * Reads from the replica, on its loop, or finds out that there is something to tell instead.
      *
-     * @param nearer brokers nearer to the consumer
      * @param room bytes left in the whole answer; with none left nothing is read
      * @param atLeastOne read one batch even if it is larger than that
      */
-    CompletableFuture<ReadResult> read(NodeSet nearer, int room, boolean atLeastOne) {
+    CompletableFuture<ReadResult> read(int room, boolean atLeastOne) {
         ReplicaView replica = found.replica();
-        if (replica.loop().inEventLoop()) {
-            return readHere(replica, nearer, room, atLeastOne);
-        }
-        CompletableFuture<ReadResult> read = new CompletableFuture<>();
-        replica.loop()
-                .execute(() -> Steps.take(
-                        read, () -> readHere(replica, nearer, room, atLeastOne).whenComplete((result, failure) -> {
-                            if (failure == null) {
-                                read.complete(result);
-                            } else {
-                                read.completeExceptionally(failure);
-                            }
-                        })));
-        return read;
-    }
-
-    private CompletableFuture<ReadResult> readHere(ReplicaView replica, NodeSet nearer, int room, boolean atLeastOne) {
         int epoch = wanted.request.lastFetchedEpoch();
         if (epoch >= 0) {
             EpochEnd end = replica.offsets().endOffsetForEpoch(epoch);
@@ -324,48 +318,24 @@ final class FetchPart {
         aborted = List.of();
     }
 
-    // ---- waiting, on the replica's loop
+    // ---- waiting
 
-    /** The loop of the partition, if it has a replica here. */
+    /** The loop of the partition, which must have a replica here. */
     EventLoop home() {
-        return found.replica() == null ? null : found.replica().loop();
+        return found.replica().loop();
     }
 
-    /** Waits for more than was seen to be committed, and has the connection's loop run a task then, at least once. */
-    void await(EventLoop loop, long deadlineNanos, Runnable wake) {
-        if (wait == null) {
-            wait = new Waiters.Wait() {
-                @Override
-                protected void reached() {
-                    loop.execute(wake);
-                }
-
-                @Override
-                protected void failed(ErrorCode cause) {
-                    loop.execute(wake);
-                }
-            };
-        }
-        CompletableFuture<Void> pending = download;
-        if (pending != null && !pending.equals(awaitedDownload)) {
-            awaitedDownload = pending;
-            pending.whenComplete((done, failure) -> loop.execute(wake));
-        }
-        ReplicaView replica = found.replica();
-        // A partition that had some, though too few, records is waited on past what was seen of it.
-        long next = Math.max(offset(), readableEnd);
-        if (replica.term() != term) {
-            loop.execute(wake);
-        } else if (readCommitted) {
-            replica.waiters().awaitStableRecord(next, deadlineNanos, wait);
-        } else {
-            replica.waiters().awaitRecord(next, deadlineNanos, wait);
-        }
+    /** Has the replica report to the session once it differs from what was checked. */
+    void watch(FetchSession session, TaskBatch tasks) {
+        wanted.watch(session, found.replica(), seenVersion, tasks);
     }
 
-    /** Waits no longer. */
-    void stopWaiting() {
-        wait.cancel();
+    /** Runs a task, on any thread, when the download for the last read ends; once for each download. */
+    void awaitDownload(Runnable wake) {
+        if (download != null && !download.equals(awaitedDownload)) {
+            awaitedDownload = download;
+            download.whenComplete((done, failure) -> wake.run());
+        }
     }
 
     // ---- the answer

@@ -1,64 +1,65 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.api.data.SessionPartition.Key;
+import io.flotilla.broker.api.data.SessionPartition.State;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.acl.Requester;
+import io.flotilla.log.loop.TaskBatch;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.FetchRequest;
-import io.flotilla.wire.message.FetchResponse;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
- * What a client wants to fetch, remembered between its requests so that each need only say what changed (KIP-227). Used by
- * one request at a time, which {@link #enter} and {@link #leave} see to.
+ * What a client wants to fetch, remembered between its requests (KIP-227). Used by one request at a time, which {@link #enter} and
+ * {@link #leave} see to.
+ *
+ * <p>A partition with nothing to send is parked, and costs a fetch nothing. Its answer depends on its replica, its part of the request,
+ * the {@link Reader} and the metadata image with its ACLs. A change of any of these makes it active again.
  */
 final class FetchSession {
-    /** A partition as the client names it: by topic id, or by name before version 13. */
-    record Key(String topic, UUID topicId, int partition) {
-        boolean isOfTopic(Key other) {
-            return topicId.equals(other.topicId) && topic.equals(other.topic);
-        }
-    }
+    /**
+     * Who fetches, and how.
+     *
+     * @param nearer brokers nearer to the consumer than this one
+     * @param readCommitted whether to stop at the last stable offset
+     */
+    record Reader(Requester requester, NodeSet nearer, boolean readCommitted) {}
 
-    /** A partition's place in a fetch: what the client asked for, and what it was last told. */
-    static final class Wanted {
-        final Key key;
-        FetchRequest.Partition request;
-        long toldHighWatermark = -1;
-        long toldLastStable = -1;
-        long toldLogStart = -1;
+    private static final Comparator<SessionPartition> BY_TURN = Comparator.comparingLong(partition -> partition.turn);
 
-        Wanted(Key key, FetchRequest.Partition request) {
-            this.key = key;
-            this.request = request;
-        }
-
-        /** Whether an incremental response must mention this partition; remembers what it is told. */
-        boolean isNews(FetchResponse.Partition answer) {
-            boolean news = answer.errorCode() != 0
-                    || answer.highWatermark() != toldHighWatermark
-                    || answer.lastStableOffset() != toldLastStable
-                    || answer.logStartOffset() != toldLogStart
-                    || answer.divergingEpoch().endOffset() >= 0
-                    || answer.preferredReadReplica() != NearestReplica.LEADER
-                    || answer.records() != null && answer.records().isReadable();
-            toldHighWatermark = answer.errorCode() == 0 ? answer.highWatermark() : -1;
-            toldLastStable = answer.lastStableOffset();
-            toldLogStart = answer.logStartOffset();
-            return news;
-        }
-    }
-
-    /** A {@link Wanted} with its key, request and entry, but without the topic's name. */
-    private static final int PARTITION_BYTES = 200;
+    /** A {@link SessionPartition} with its key, request, entry and watch, but without the topic's name. */
+    private static final int PARTITION_BYTES = 280;
 
     private final int id;
     private final boolean byId;
     private final Principal owner;
-    private final Map<Key, Wanted> wanted = new LinkedHashMap<>();
+    private final Map<Key, SessionPartition> wanted = new LinkedHashMap<>();
+    private final List<SessionPartition> active = new ArrayList<>();
+
+    /** The partitions whose watches have fired. */
+    private final Queue<SessionPartition> changes = new ConcurrentLinkedQueue<>();
+
+    /** Wakes the running fetch, if there is one. */
+    private volatile Consumer<EventLoop> listener;
+
+    /** Weak, so that abandoned sessions keep no old metadata in memory. */
+    private WeakReference<MetadataImage> lastImage;
+
+    private Reader lastReader;
+    private long nextTurn;
     private final AtomicBoolean busy = new AtomicBoolean();
     private int nextEpoch = 1;
     private volatile long lastUsedNanos;
@@ -94,8 +95,25 @@ final class FetchSession {
         return busy.compareAndSet(false, true);
     }
 
+    /** Ends the request, and parks the partitions in which it found nothing to send. */
     void leave() {
+        listener = null;
+        TaskBatch tasks = new TaskBatch();
+        for (SessionPartition partition : active) {
+            if (partition.part != null && !isReleased() && partition.part.mayPark()) {
+                partition.part.watch(this, tasks);
+                partition.state = partition.isWatched() ? State.PARKED : State.ACTIVE;
+            }
+            partition.part = null;
+        }
+        dropInactive(tasks);
         busy.set(false);
+        endIfReleased();
+    }
+
+    private void dropInactive(TaskBatch tasks) {
+        active.removeIf(partition -> partition.state != State.ACTIVE);
+        tasks.post();
     }
 
     long lastUsedNanos() {
@@ -111,29 +129,112 @@ final class FetchSession {
         nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
     }
 
-    /** Takes over what a request adds and changes. */
+    /** Takes over what an incremental request adds, changes and forgets. */
     void update(FetchRequest request) {
         for (FetchRequest.Topic topic : request.topics()) {
-            for (FetchRequest.Partition partition : topic.partitions()) {
-                Key key = new Key(topic.topic(), topic.topicId(), partition.partition());
-                Wanted known = wanted.get(key);
-                if (known == null) {
-                    wanted.put(key, new Wanted(key, partition));
-                    heapBytes += partitionBytes(topic.topic());
-                } else {
-                    known.request = partition;
+            for (FetchRequest.Partition asked : topic.partitions()) {
+                SessionPartition partition = put(topic, asked);
+                if (partition.turn < 0) {
+                    moveToEnd(partition);
                 }
             }
         }
+        if (!request.forgottenTopicsData().isEmpty()) {
+            remove(request.forgottenTopicsData().stream()
+                    .flatMap(topic ->
+                            topic.partitions().stream().map(index -> new Key(topic.topic(), topic.topicId(), index)))
+                    .toList());
+        }
     }
 
-    void forget(FetchRequest request) {
-        for (FetchRequest.ForgottenTopic topic : request.forgottenTopicsData()) {
-            for (int index : topic.partitions()) {
-                if (wanted.remove(new Key(topic.topic(), topic.topicId(), index)) != null) {
-                    heapBytes -= partitionBytes(topic.topic());
+    /** Keeps only the partitions of a full request, and returns each of them once, in the request's order. */
+    List<SessionPartition> replace(FetchRequest request) {
+        long firstTurn = nextTurn;
+        List<SessionPartition> named = new ArrayList<>(wanted.size());
+        for (FetchRequest.Topic topic : request.topics()) {
+            for (FetchRequest.Partition asked : topic.partitions()) {
+                SessionPartition partition = put(topic, asked);
+                if (partition.turn < firstTurn) {
+                    moveToEnd(partition);
+                    named.add(partition);
                 }
             }
+        }
+        if (named.size() < wanted.size()) {
+            remove(wanted.values().stream()
+                    .filter(partition -> partition.turn < firstTurn)
+                    .map(partition -> partition.key)
+                    .toList());
+        }
+        return named;
+    }
+
+    private SessionPartition put(FetchRequest.Topic topic, FetchRequest.Partition asked) {
+        Key key = new Key(topic.topic(), topic.topicId(), asked.partition());
+        SessionPartition partition = wanted.get(key);
+        if (partition == null) {
+            partition = new SessionPartition(key, asked);
+            wanted.put(key, partition);
+            heapBytes += partitionBytes(key.topic());
+            activate(partition);
+        } else if (!partition.request.equals(asked)) {
+            partition.request = asked;
+            activate(partition);
+        }
+        return partition;
+    }
+
+    private void remove(List<Key> keys) {
+        TaskBatch tasks = new TaskBatch();
+        for (Key key : keys) {
+            SessionPartition partition = wanted.remove(key);
+            if (partition != null) {
+                heapBytes -= partitionBytes(key.topic());
+                partition.state = State.REMOVED;
+                partition.stopWatching(tasks);
+            }
+        }
+        dropInactive(tasks);
+    }
+
+    /**
+     * Begins a fetch.
+     *
+     * @param onChange called on a replica's loop, with that loop, when {@link #pollChanged} has more
+     */
+    void begin(MetadataImage image, Reader reader, Consumer<EventLoop> onChange) {
+        listener = onChange;
+        if (!reader.equals(lastReader) || !lastImage.refersTo(image)) {
+            lastReader = reader;
+            lastImage = new WeakReference<>(image);
+            wanted.values().forEach(this::activate);
+        }
+    }
+
+    /** Called on the replica's loop, also between requests. */
+    void changed(SessionPartition partition, EventLoop loop) {
+        changes.add(partition);
+        Consumer<EventLoop> running = listener;
+        if (running != null) {
+            running.accept(loop);
+        }
+    }
+
+    /** Activates and returns the next partition whose replica has changed, or returns null. */
+    SessionPartition pollChanged() {
+        for (SessionPartition partition = changes.poll(); partition != null; partition = changes.poll()) {
+            if (partition.state != State.REMOVED) {
+                activate(partition);
+                return partition;
+            }
+        }
+        return null;
+    }
+
+    private void activate(SessionPartition partition) {
+        if (partition.state == State.PARKED) {
+            partition.state = State.ACTIVE;
+            active.add(partition);
         }
     }
 
@@ -166,21 +267,32 @@ final class FetchSession {
     /** Frees the session's part of the budget for good. Any thread, also while a request uses the session. */
     void release(MemoryPool budget) {
         budget.add(-Math.max(0, countedBytes.getAndSet(-1)));
+        endIfReleased();
+    }
+
+    private boolean isReleased() {
+        return countedBytes.get() < 0;
+    }
+
+    /** The later one of {@link #release} and {@link #leave} stops the watches. The session then stays busy for good. */
+    private void endIfReleased() {
+        if (isReleased() && busy.compareAndSet(false, true)) {
+            remove(List.copyOf(wanted.keySet()));
+        }
     }
 
     int size() {
         return wanted.size();
     }
 
-    /** All partitions wanted, the one served longest ago first. */
-    List<Wanted> wanted() {
-        return List.copyOf(wanted.values());
+    /** The partitions that are not parked, the one served longest ago first. Not a copy. */
+    List<SessionPartition> active() {
+        active.sort(BY_TURN);
+        return active;
     }
 
-    /** Moves a partition that was just served to the end, so that the others get their turn. */
-    void served(Wanted partition) {
-        if (wanted.remove(partition.key, partition)) {
-            wanted.put(partition.key, partition);
-        }
+    /** Lets all other partitions have their turn first. */
+    void moveToEnd(SessionPartition partition) {
+        partition.turn = nextTurn++;
     }
 }

@@ -6,6 +6,7 @@ import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,9 @@ import java.util.random.RandomGenerator;
 /**
  * The incremental fetch sessions of this broker (KIP-227), of which there are only so many: a new one takes the place of the
  * one that was used longest ago, if that is long enough. Thread-safe.
+ *
+ * <p>A client without a session names much the same partitions each time, so its connection gets an implicit one. That only saves
+ * work: the client does not know of it, and it gives way to real sessions.
  */
 public final class FetchSessions {
     static final int NO_SESSION = 0;
@@ -32,10 +36,15 @@ public final class FetchSessions {
          * The partitions to fetch.
          *
          * @param session holds them
-         * @param incremental leave out of the response what is no news
-         * @param responseId session id for the response: {@link #NO_SESSION} when the session is for this request only
+         * @param named the partitions of a full request; null if it is incremental
+         * @param responseId session id for the response: {@link #NO_SESSION} for an implicit session, and for one that ends
          */
-        record Session(FetchSession session, boolean incremental, int responseId) implements Opened {}
+        record Session(FetchSession session, List<SessionPartition> named, int responseId) implements Opened {
+            /** Whether to leave out of the response what is no news. */
+            boolean incremental() {
+                return named == null;
+            }
+        }
 
         /** The request does not fit; the client starts anew. */
         record Refused(ErrorCode error) implements Opened {}
@@ -45,6 +54,7 @@ public final class FetchSessions {
     private final MemoryPool heap;
     private final Clock clock;
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
+    private final Map<Long, FetchSession> implicitByConnection = new ConcurrentHashMap<>();
     private final AtomicInteger nextId;
 
     /**
@@ -65,7 +75,7 @@ public final class FetchSessions {
      * @param byId whether the request names topics by their ids
      * @param principal who fetches; the sessions of others do not exist for it
      */
-    Opened open(FetchRequest request, boolean byId, Principal principal) {
+    Opened open(FetchRequest request, boolean byId, Principal principal, long connectionId) {
         if (request.sessionEpoch() == FINAL_EPOCH || request.sessionEpoch() == INITIAL_EPOCH) {
             FetchSession old = sessions.get(request.sessionId());
             if (old != null && old.owner().equals(principal)) {
@@ -74,13 +84,7 @@ public final class FetchSessions {
             boolean keep = request.sessionEpoch() == INITIAL_EPOCH
                     && partitionsOf(request) <= MAX_PARTITIONS
                     && makeRoom(FetchSession.heapBytes(request));
-            FetchSession session = new FetchSession(keep ? newId() : NO_SESSION, byId, principal);
-            session.enter(clock.nanoTime());
-            session.update(request);
-            if (keep && session.charge(heap)) {
-                sessions.put(session.id(), session);
-            }
-            return new Opened.Session(session, false, session.id());
+            return keep ? openNew(request, byId, principal) : openImplicit(request, byId, principal, connectionId);
         }
         FetchSession session = sessions.get(request.sessionId());
         if (session == null || !session.owner().equals(principal)) {
@@ -97,16 +101,52 @@ public final class FetchSessions {
         }
         session.advance();
         session.update(request);
-        session.forget(request);
         if (session.size() > MAX_PARTITIONS || !session.charge(heap)) {
             remove(session);
+            session.leave();
             return new Opened.Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
         if (session.size() == 0) {
             remove(session);
-            return new Opened.Session(session, true, NO_SESSION);
+            return new Opened.Session(session, null, NO_SESSION);
         }
-        return new Opened.Session(session, true, session.id());
+        return new Opened.Session(session, null, session.id());
+    }
+
+    private Opened openNew(FetchRequest request, boolean byId, Principal principal) {
+        FetchSession session = new FetchSession(newId(), byId, principal);
+        session.enter(clock.nanoTime());
+        List<SessionPartition> named = session.replace(request);
+        if (session.charge(heap)) {
+            sessions.put(session.id(), session);
+        } else {
+            session.release(heap);
+        }
+        return new Opened.Session(session, named, session.id());
+    }
+
+    private Opened openImplicit(FetchRequest request, boolean byId, Principal principal, long connectionId) {
+        FetchSession session = implicitByConnection.get(connectionId);
+        if (session == null || !session.enter(clock.nanoTime())) {
+            session = new FetchSession(NO_SESSION, byId, principal);
+            session.enter(clock.nanoTime());
+            release(implicitByConnection.put(connectionId, session));
+        }
+        List<SessionPartition> named = session.replace(request);
+        if (!session.charge(heap) || heap.usedBytes() > heap.limitBytes() / 2) {
+            removeImplicit(connectionId);
+        }
+        return new Opened.Session(session, named, NO_SESSION);
+    }
+
+    void removeImplicit(long connectionId) {
+        release(implicitByConnection.remove(connectionId));
+    }
+
+    private void release(FetchSession session) {
+        if (session != null) {
+            session.release(heap);
+        }
     }
 
     private static int partitionsOf(FetchRequest request) {
@@ -134,6 +174,9 @@ public final class FetchSessions {
     }
 
     private boolean makeRoom(long bytes) {
+        if (!heap.hasSpareCapacity(bytes)) {
+            implicitByConnection.keySet().forEach(this::removeImplicit);
+        }
         while (sessions.size() >= slots || !heap.hasSpareCapacity(bytes)) {
             FetchSession oldest = sessions.values().stream()
                     .min(Comparator.comparingLong(FetchSession::lastUsedNanos))

@@ -7,6 +7,7 @@ import io.flotilla.broker.api.data.FetchSessions.Opened;
 import io.flotilla.broker.memory.FullPools;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.Quotas;
@@ -50,11 +51,13 @@ class FetchSessionTest {
     private final TestClient client = new TestClient(cluster);
     private FetchHandler handler;
     private int leader;
+    private MetadataImage image;
 
     @BeforeEach
     void createTopic() {
         leader = cluster.awaitLeader();
         cluster.createTopic(TWO, 2);
+        image = cluster.image();
         handler = handler(sessions);
     }
 
@@ -68,7 +71,10 @@ class FetchSessionTest {
 
     private FetchHandler handler(FetchSessions ofProcess, Quotas quotas, MemoryPool ofFetches) {
         return new FetchHandler(
-                TestClient.partitions(cluster, leader),
+                new Partitions(
+                        TestClient.metadata(() -> image),
+                        cluster.broker(leader).leaders(),
+                        cluster.broker(leader).replicas()),
                 ofProcess,
                 new WaitingFetches(ofFetches),
                 new NearestReplica(leader, true),
@@ -189,7 +195,7 @@ class FetchSessionTest {
     }
 
     private Opened open(FetchRequest.Builder request) {
-        Opened opened = sessions.open(request.build(), true, Principal.BROKER);
+        Opened opened = sessions.open(request.build(), true, Principal.BROKER, 0);
         if (opened instanceof Opened.Session found) {
             sessions.close(found.session());
         }
@@ -352,6 +358,21 @@ class FetchSessionTest {
     }
 
     @Test
+    void anImplicitSessionEndsWithItsConnectionAndGivesWayToARealOne() {
+        fetch(request(0, -1, two(0, 0, 1)));
+        assertThat(heap.usedBytes()).isPositive();
+        handler.disconnected(client.connection());
+        assertThat(heap.usedBytes()).isZero();
+
+        fetch(request(0, -1, two(0, 0, 1)));
+        FullPools.leaveSpare(heap, 0);
+        newSession();
+        long used = heap.usedBytes();
+        assertThat(partitions(fetch(request(0, -1, two(0, 0, 1))))).containsExactly(0, 1);
+        assertThat(heap.usedBytes()).isEqualTo(used);
+    }
+
+    @Test
     void aSessionThatOutgrowsTheHeapEndsAndFreesIt() {
         int session = fetch(request(0, 0, two(0, 0))).sessionId();
         long others = FullPools.exhaust(heap);
@@ -385,6 +406,7 @@ class FetchSessionTest {
         String wide = "wide";
         int[] all = IntStream.range(0, 40).toArray();
         cluster.createTopic(wide, all.length, Map.of("follower.read", "linearizable"));
+        image = cluster.image();
         FetchRequest.Topic topic = FetchRequest.Topic.builder()
                 .topicId(TestCluster.topicId(wide))
                 .partitions(two(0, all).partitions())

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.replica.Batches;
-import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
-import io.flotilla.broker.security.acl.Permissions;
-import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
@@ -187,21 +184,14 @@ class FetchTest extends FetchFixture {
     @Test
     void whatGoesWrongAfterAReadIsTheAnswer() {
         cluster.produce(leader, Batches.of("a"));
-        FetchSession.Key key = new FetchSession.Key(TOPIC, TestCluster.topicId(TOPIC), 0);
-        FetchSession.Wanted good = new FetchSession.Wanted(key, from(0).build());
-        FetchSession.Wanted broken = new FetchSession.Wanted(key, null);
-        TestLoop connection = new TestLoop();
-        Fetch fetch = new Fetch(
-                connection,
-                TestClient.partitions(cluster, leader),
-                Permissions.ALL,
-                List.of(good, broken),
-                NodeSet.EMPTY,
-                new Fetch.Limits(1, MAX_BYTES, 500, false, () -> MAX_BYTES),
-                cluster.loop.nanoTime());
-        CompletableFuture<List<FetchResponse.Partition>> answer = fetch.run((short) LATEST);
-        assertThat(answer).isNotDone();
-        new TestClient(cluster, connection).run();
-        assertThat(answer).isCompletedExceptionally();
+        TestClient consumer = new TestClient(cluster, new TestLoop());
+        consumer.setFetchMemory(() -> {
+            if (cluster.loop.inEventLoop()) {
+                throw new IllegalStateException("failed by the test");
+            }
+            return MAX_BYTES;
+        });
+        assertThat(consumer.ask(handler, LATEST, request(topic(TOPIC, from(0))).build()))
+                .isCompletedExceptionally();
     }
 }

@@ -25,6 +25,28 @@ import org.junit.jupiter.api.Test;
 
 /** How long a fetch waits for records, and what ends the wait. */
 class WaitingFetchTest extends FetchFixture {
+    /** Limits responses once fetches hold so many bytes. */
+    private static final class ScarceMemory implements FetchMemory {
+        private final int shortFromBytes;
+        private final int limitBytes;
+        int heldBytes;
+
+        ScarceMemory(int shortFromBytes, int limitBytes) {
+            this.shortFromBytes = shortFromBytes;
+            this.limitBytes = limitBytes;
+        }
+
+        @Override
+        public int getAsInt() {
+            return heldBytes < shortFromBytes ? Integer.MAX_VALUE : limitBytes;
+        }
+
+        @Override
+        public void hold(int bytes) {
+            heldBytes += bytes;
+        }
+    }
+
     @Test
     void waitsForARecordAndReturnsItWhenItIsCommitted() {
         CompletableFuture<FetchResponse> answer = fetch(request(topic(TOPIC, from(0))));
@@ -141,15 +163,14 @@ class WaitingFetchTest extends FetchFixture {
         assertThat(records(only(answer))).hasSize(1);
     }
 
-    /** All of them have read their records before the first response uses up the memory. */
+    /** All of them have read their records before the first of them responds. */
     @Test
     void fetchesThatWakeTogetherShrinkOnceTheMemoryForResponsesIsUsedUp() {
         TestClient consumers = new TestClient(cluster, new TestLoop());
+        consumers.setFetchMemory(new ScarceMemory(3_000, 1_500));
         FetchRequest request =
                 request(topic(TOPIC, from(0))).minBytes(3_000).maxWaitMs(60_000).build();
-        List<CompletableFuture<FetchResponse>> answers = Stream.generate(() -> consumers
-                        .ask(handler, LATEST, request)
-                        .whenComplete((response, failure) -> consumers.setMaxFetchBytes(1_500)))
+        List<CompletableFuture<FetchResponse>> answers = Stream.generate(() -> consumers.ask(handler, LATEST, request))
                 .limit(4)
                 .toList();
         for (int i = 0; i < 3; i++) {
@@ -166,19 +187,9 @@ class WaitingFetchTest extends FetchFixture {
             cluster.createTopic(name, 1);
             cluster.produce(name, leader, Batches.of("x".repeat(1_000)));
         }
-        int[] held = {0};
+        ScarceMemory memory = new ScarceMemory(2_000, 1);
         TestClient consumer = new TestClient(cluster, new TestLoop());
-        consumer.setFetchMemory(new FetchMemory() {
-            @Override
-            public int getAsInt() {
-                return held[0] < 2_000 ? Integer.MAX_VALUE : 1;
-            }
-
-            @Override
-            public void hold(int bytes) {
-                held[0] += bytes;
-            }
-        });
+        consumer.setFetchMemory(memory);
 
         FetchRequest waits = request(topic("first", from(0)))
                 .minBytes(5_000)
@@ -186,7 +197,7 @@ class WaitingFetchTest extends FetchFixture {
                 .build();
         CompletableFuture<FetchResponse> waiting = consumer.ask(handler, LATEST, waits);
         assertThat(waiting).isNotDone();
-        assertThat(held[0]).as("a waiting fetch holds nothing").isZero();
+        assertThat(memory.heldBytes).as("a waiting fetch holds nothing").isZero();
 
         FetchRequest all = request(
                         names.stream().map(name -> topic(name, from(0))).toArray(FetchRequest.Topic[]::new))
