@@ -50,7 +50,7 @@ record Beginning(int nodeId, long lostUntil, long rolledBackUntil, Collection<UU
         return new JoiningTerms(
                 members(assignment),
                 assignment.isOnlyOn(nodeId),
-                new RaftGroup.Options(internal, internal, first, preferred));
+                new RaftGroup.Options(internal, false, first, preferred));
     }
 
     /** Why a replica is not to be opened now, for people; null if it is. */

@@ -225,7 +225,7 @@ final class ReplicaOpenings {
         LogId logId = slot.logId();
         slots.vacate(id, slot, Replica::close, () -> FoundLogs.setAside(slot.directory(), logId, why));
         boolean internal = now.topic().internal();
-        RaftGroup.Options options = new RaftGroup.Options(internal, internal, FirstElection.AS_ALWAYS);
+        RaftGroup.Options options = new RaftGroup.Options(internal, false, FirstElection.AS_ALWAYS);
         var unused = open(id, logId, new Joining(new JoiningTerms(Configuration.NONE, false, options), now.config()));
     }
 

@@ -32,14 +32,11 @@ public final class Shard {
     /** A group without a leader stands for election after 10 to 20 ticks; its broker was found dead before that. */
     public static final int ELECTION_TICKS = 10;
 
-    /** How often waiters' deadlines are looked at, and followers told of commits, where there are any. */
+    /** How often waiters' deadlines are looked at, where there are any. */
     private static final int TICKS_PER_UPKEEP = 5;
 
     /** Where there is nothing to do a tick comes as seldom: to wake up costs an idle broker more than what it does then. */
     private static final int MOST_TICKS_AT_ONCE = 50;
-
-    /** How long entries that no commit waits for wait for more to go with them. */
-    private static final int GATHER_MS = 5;
 
     private final EventLoop loop;
     private final Clock clock;
@@ -122,7 +119,6 @@ public final class Shard {
     void start() {
         loop.execute(() -> {
             host.onBusy(this::hasWork);
-            host.onPostponed(this::sendSoon);
             lastLogUpkeep = clock.nanoTime();
             scheduleTick();
         });
@@ -206,12 +202,6 @@ public final class Shard {
         return leaders;
     }
 
-    private void sendSoon() {
-        if (!stopped) {
-            loop.schedule(host::sendPostponed, GATHER_MS);
-        }
-    }
-
     private void scheduleTick() {
         if (!stopped) {
             ticksAtOnce = ticksUntilWork();
@@ -220,8 +210,7 @@ public final class Shard {
     }
 
     private int ticksUntilWork() {
-        int interval =
-                !host.isIdle() ? 1 : waited.isEmpty() && !host.owesNotices() ? MOST_TICKS_AT_ONCE : TICKS_PER_UPKEEP;
+        int interval = !host.isIdle() ? 1 : waited.isEmpty() ? MOST_TICKS_AT_ONCE : TICKS_PER_UPKEEP;
         return interval - (int) (ticks % interval);
     }
 
@@ -239,7 +228,6 @@ public final class Shard {
         host.tick();
         long now = clock.nanoTime();
         if (ticks % TICKS_PER_UPKEEP == 0) {
-            host.sendCommitNotices();
             // Asked once, so that all stalled partitions give their memory back together.
             boolean exhausted = budgetExhausted.getAsBoolean();
             // Who is told may wait anew, here or elsewhere.

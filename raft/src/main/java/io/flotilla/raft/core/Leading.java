@@ -89,6 +89,7 @@ final class Leading {
         if (kind == EntryKind.RECORDS && unsettled.isFull()) {
             return new ProposeResult.Full(unsettled.bytes());
         }
+        replication.applyRanking();
         return new ProposeResult.Accepted(append(kind, indexCount, sizeInBytes));
     }
 
@@ -218,6 +219,10 @@ final class Leading {
         }
         lease.forfeit();
         transfer.start(target);
+        Progress peer = replication.find(target);
+        if (!peer.isAwaited() && peer.matchIndex() + 1 < peer.nextIndex()) {
+            replication.showLeader(target); // It syncs and acknowledges at once what it has deferred.
+        }
         continueTransfer();
         return TransferResult.STARTED;
     }
@@ -226,6 +231,12 @@ final class Leading {
         if (transfer.isDue(replication.find(transfer.target()), log.lastIndex())) {
             replica.send(transfer.target(), new TimeoutNow(replica.term()));
         }
+    }
+
+    /** See {@link RaftCore#awaits}. */
+    boolean awaits(int node) {
+        Progress peer = replication.find(node);
+        return peer != null && (peer.isAwaited() || transfer.target() == node);
     }
 
     boolean needsTicks() {

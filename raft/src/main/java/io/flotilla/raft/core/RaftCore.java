@@ -393,6 +393,16 @@ public final class RaftCore implements QuorumView {
 
     // ---- sending
 
+    /** Chooses the followers that commits await together with the other groups that use this ranking, all on one thread. */
+    public void shareRanking(FollowerRanking ranking) {
+        replication.shareRanking(ranking);
+    }
+
+    /** True if this replica leads, and its commits or its transfer wait for this follower. */
+    public boolean awaits(int node) {
+        return leading.awaits(node);
+    }
+
     /** False if {@code intent} is out of date: the host must then drop it, neither sending nor reporting. */
     public boolean isCurrent(Replicate intent) {
         return replication.isCurrent(intent.peer(), intent);

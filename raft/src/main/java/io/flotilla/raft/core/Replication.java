@@ -22,6 +22,7 @@ final class Replication {
     private final RaftLog log;
     private final IntToLongFunction match = this::matchOf;
     private Progress[] peers = NONE;
+    private FollowerRanking ranking = new FollowerRanking();
     private boolean hasNews;
 
     /** See {@link RaftCore#requireCopies}. */
@@ -333,14 +334,24 @@ final class Replication {
         boolean isChosen = false;
         boolean lags = ownMatch() < before;
         for (Progress peer : peers) {
-            isChosen |= !peer.isAwaited();
+            isChosen |= !peer.isAwaited() && peer.isUp();
             lags |= peer.isAwaited() && peer.isVoter() && peer.matchIndex() < before;
         }
         if (!isChosen || lags) {
+            ranking.record(peers, log.commitIndex());
             for (Progress peer : peers) {
                 peer.setAwaited(!peer.isVoter() || peer.matchIndex() >= log.commitIndex());
             }
         }
+    }
+
+    void shareRanking(FollowerRanking shared) {
+        ranking = shared;
+    }
+
+    /** Call before a proposal is appended. */
+    void applyRanking() {
+        ranking.choose(peers, log.lastIndex());
     }
 
     void requireCopies(int copies) {

@@ -22,12 +22,6 @@ final class EntryBytes {
     /** Whether a commit waits for the message's entries to be durable. */
     private boolean awaited;
 
-    /** Entries were appended that nobody waits for. */
-    private boolean flushOwed;
-
-    /** The first of them came before the last tick. */
-    private boolean flushDue;
-
     /** What stands for the message's bytes, if that is not they. */
     private ByteBuf fitted;
 
@@ -89,7 +83,6 @@ final class EntryBytes {
                 int size = receivedBytes.readableBytes() - at;
                 ByteBuf bytes = receivedBytes.retainedSlice(receivedBytes.readerIndex() + at, size);
                 storage.appendReceived(entries, bytes, awaited);
-                flushOwed |= !awaited;
                 return;
             }
             at += received.get(i).sizeInBytes();
@@ -99,22 +92,5 @@ final class EntryBytes {
             boolean own = entry.kind() == EntryKind.LEADER_CHANGE || entry.kind() == EntryKind.CONFIGURATION;
             storage.append(entry, own ? storage.encode(entry) : proposed.remove());
         }
-    }
-
-    /** Whether {@link #tick} has something to do. */
-    boolean isFlushOwed() {
-        return flushOwed;
-    }
-
-    /**
-     * Has entries made durable that nobody waits for, if they are not yet and the first of them has waited for a whole tick: with fewer
-     * of them a sync costs as much.
-     */
-    void tick() {
-        if (flushDue) {
-            flushOwed = false;
-            storage.flush();
-        }
-        flushDue = flushOwed;
     }
 }

@@ -2,14 +2,14 @@ package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Replicate;
+import io.flotilla.raft.core.Role;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.CommitNotice;
 import io.flotilla.raft.message.Purged;
-import io.flotilla.raft.message.RaftMessage;
+import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * What a leading group sends its followers: entries as they are read from the log, and news of commits. Used on
@@ -27,8 +27,8 @@ final class FollowerFeed {
     private final GroupStorage storage;
     private final Outbox outbox;
 
-    /** The commit index last told to each follower. */
-    private final Map<Integer, Long> told = new TreeMap<>();
+    /** A send may add to this list, so loops use an index. */
+    private final List<Follower> followers = new ArrayList<>(0);
 
     private final GroupHost host;
     private final CopyQueue copies;
@@ -49,8 +49,8 @@ final class FollowerFeed {
     void replicate(Replicate intent) {
         if (isNew(intent) && links.takesNewEntries(intent.peer())) {
             // New entries are in memory: they go ahead of what others lack.
-            boolean mayWait = !intent.awaited() && !group.options().internal();
-            readAndSend(intent, mayWait ? ENOUGH_BYTES : 0, () -> {});
+            boolean mayWait = !intent.awaited() && !group.options().promptCommits();
+            readAndSend(intent, intent.awaited(), mayWait ? ENOUGH_BYTES : 0, () -> {});
         } else if (isCopying(intent)) {
             copies.add(isUrgent(intent), () -> sendInTurn(intent));
         } else {
@@ -64,7 +64,7 @@ final class FollowerFeed {
                 ended.run();
             } else {
                 // Its turn may come when another group's read ends, which must not pay for what goes wrong here.
-                group.input(() -> readAndSend(intent, 0, ended));
+                group.input(() -> readAndSend(intent, intent.awaited(), 0, ended));
             }
         });
     }
@@ -83,7 +83,7 @@ final class FollowerFeed {
     }
 
     /** @param enough with fewer bytes they wait a moment for more to go with them */
-    private void readAndSend(Replicate intent, int enough, Runnable ended) {
+    private void readAndSend(Replicate intent, boolean awaited, int enough, Runnable ended) {
         boolean copying = isCopying(intent);
         int room = links.maxPayloadBytes(intent.peer());
         int maxBytes = copying ? copies.readBytes(room) : room;
@@ -95,13 +95,20 @@ final class FollowerFeed {
                 // Compaction may have run during the read: the bytes are at least as clean as before it, and no more
                 // purged than now.
                 long purged = storage.purgedIndex();
-                if (size < enough || purged > cleanedBefore) {
+                if (purged > cleanedBefore) {
                     bytes.release();
-                    host.sendLater(() -> group.input(() -> sendWhatThereIs(intent)));
+                    host.deferred().add(intent.peer(), overdue -> group.input(() -> sendWhatThereIs(intent, awaited)));
+                } else if (size < enough) {
+                    bytes.release();
+                    follower(intent.peer()).defer(intent, size);
                 } else {
                     boolean compacted = cleanedBefore > intent.prevIndex();
                     sendAppend(
-                            intent, lastIndex, compacted ? new Purged(purged, cleanedBefore) : Purged.NOTHING, bytes);
+                            intent,
+                            awaited,
+                            lastIndex,
+                            compacted ? new Purged(purged, cleanedBefore) : Purged.NOTHING,
+                            bytes);
                 }
                 if (copying) {
                     copies.pay(size);
@@ -119,13 +126,13 @@ final class FollowerFeed {
         });
     }
 
-    private void sendWhatThereIs(Replicate intent) {
+    private void sendWhatThereIs(Replicate intent, boolean awaited) {
         if (core.isCurrent(intent)) {
-            readAndSend(intent, 0, () -> {});
+            readAndSend(intent, awaited, 0, () -> {});
         }
     }
 
-    private void sendAppend(Replicate intent, long lastIndex, Purged purged, ByteBuf bytes) {
+    private void sendAppend(Replicate intent, boolean awaited, long lastIndex, Purged purged, ByteBuf bytes) {
         if (group.isClosed() || !core.isCurrent(intent) || full.withholds(intent, bytes)) {
             bytes.release();
             return;
@@ -136,27 +143,135 @@ final class FollowerFeed {
                 intent.peer(),
                 group.id(),
                 new AppendRequest(
-                        intent.term(),
-                        intent.prevIndex(),
-                        intent.prevTerm(),
-                        commit,
-                        intent.awaited(),
-                        purged,
-                        List.of()),
+                        intent.term(), intent.prevIndex(), intent.prevTerm(), commit, awaited, purged, List.of()),
                 bytes);
-        told.put(intent.peer(), commit);
+        follower(intent.peer()).toldCommit = commit;
         group.input(() -> core.sent(intent, lastIndex, size));
     }
 
-    /** Tells followers how far entries are committed, where no append has told them. Who is down hears it when it is back. */
-    void sendCommitNotices() {
-        long commit = core.commitIndex();
-        RaftMessage notice = new CommitNotice(core.term(), commit, core.termAt(commit));
-        core.configuration().members().forEach(node -> {
-            if (core.peersUp().contains(node) && told.getOrDefault(node, -1L) < commit) {
-                told.put(node, commit);
-                outbox.add(node, group.id(), notice, null);
+    /** The log grows by so many bytes. */
+    void proposed(int bytes) {
+        for (int i = 0; i < followers.size(); i++) {
+            followers.get(i).deferredBytes += bytes;
+        }
+    }
+
+    /** The commit index has moved. A follower that is down hears it when it is back. */
+    void committed() {
+        NodeSet members = core.configuration().members();
+        for (int i = 0; i < members.size(); i++) {
+            if (members.get(i) != host.nodeId()) {
+                follower(members.get(i)).enqueue();
             }
-        });
+        }
+    }
+
+    /** Sends the deferred entries that should wait no longer. Returns whether there were any. */
+    boolean sendUrgent() {
+        boolean any = false;
+        for (int i = 0; i < followers.size(); i++) {
+            if (followers.get(i).isUrgent()) {
+                followers.get(i).sendEntries(false);
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    /** Sends a follower its deferred entries, if it has any. */
+    void sendNowTo(int node) {
+        follower(node).sendEntries(false);
+    }
+
+    private Follower follower(int node) {
+        for (int i = 0; i < followers.size(); i++) {
+            if (followers.get(i).node == node) {
+                return followers.get(i);
+            }
+        }
+        Follower follower = new Follower(node);
+        followers.add(follower);
+        return follower;
+    }
+
+    /** The entries and the commit index that this leader has yet to send to one follower. */
+    private final class Follower implements DeferredSends.Sender {
+        final int node;
+        long toldCommit = -1;
+
+        /** Null unless entries wait. The next two fields are valid only while they do. */
+        Replicate deferred;
+
+        long deferredBytes;
+        long deferredAtNanos;
+
+        /** A call of {@link #sendDeferred} is to come. Always true while entries wait. */
+        boolean queued;
+
+        Follower(int node) {
+            this.node = node;
+        }
+
+        void defer(Replicate intent, int bytes) {
+            // A slow read must not replace the request that has superseded its own.
+            if (core.isCurrent(intent)) {
+                deferred = intent;
+                deferredBytes = bytes;
+                deferredAtNanos = host.nanoTime();
+                enqueue();
+            }
+        }
+
+        void enqueue() {
+            if (queued) {
+                return;
+            }
+            queued = true;
+            if (group.options().promptCommits()) {
+                host.loop().execute(() -> sendDeferred(false));
+            } else {
+                host.deferred().add(node, this);
+            }
+        }
+
+        /** Many bytes cannot wait for long, or they would have to be read back from the file. */
+        boolean isUrgent() {
+            return deferred != null && (core.awaits(node) || (deferredBytes >= ENOUGH_BYTES && hasGathered()));
+        }
+
+        private boolean hasGathered() {
+            return host.nanoTime() - deferredAtNanos >= DeferredSends.GATHER_NANOS;
+        }
+
+        @Override
+        public void sendDeferred(boolean overdue) {
+            queued = false;
+            group.input(() -> {
+                sendEntries(overdue);
+                sendCommitNotice();
+            });
+        }
+
+        void sendEntries(boolean overdue) {
+            Replicate intent = deferred;
+            if (intent != null) {
+                deferred = null;
+                // The others have not committed these entries in time, so this follower stands in.
+                boolean stalled = overdue && hasGathered() && isNew(intent);
+                sendWhatThereIs(intent, stalled || core.awaits(node));
+            }
+        }
+
+        private void sendCommitNotice() {
+            long commit = core.commitIndex();
+            if (toldCommit < commit
+                    && !group.isClosed()
+                    && core.role() == Role.LEADER
+                    && core.peersUp().contains(node)
+                    && core.configuration().members().contains(node)) {
+                toldCommit = commit;
+                outbox.add(node, group.id(), new CommitNotice(core.term(), commit, core.termAt(commit)), null);
+            }
+        }
     }
 }

@@ -12,6 +12,7 @@ import io.flotilla.raft.core.SoftState;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.RaftMessage;
+import io.flotilla.raft.message.ReadIndexRequest;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +36,7 @@ final class GroupDriver {
     private final GroupHost host;
 
     private final EntryBytes entries;
+    private final DeferredSync sync;
     private final FollowerPace pace;
     private final FullFollowers full;
     private final FollowerFeed feed;
@@ -83,6 +85,7 @@ final class GroupDriver {
         this.witness = witness;
         this.pace = new FollowerPace(group, storage, host);
         this.entries = new EntryBytes(storage);
+        this.sync = new DeferredSync(group, storage, host.deferred());
         this.full = new FullFollowers(group, storage, listener, outbox);
         this.feed = new FollowerFeed(group, storage, outbox, host, full);
         this.snapshots = new SnapshotFeed(group, storage, outbox, host.linkThrottle());
@@ -109,6 +112,7 @@ final class GroupDriver {
 
     /** The core has accepted a proposal; ownership of its bytes passes. */
     void proposed(ByteBuf bytes) {
+        feed.proposed(bytes.readableBytes());
         entries.propose(bytes);
         input(() -> {});
     }
@@ -122,12 +126,12 @@ final class GroupDriver {
         pace.durable(index);
         LogMark mark = lastMark;
         if (mark != null) {
-            input(() -> core.appended(new LogMark(Math.min(index, mark.index()), mark.generation())));
+            sync.durable(index, () -> core.appended(new LogMark(Math.min(index, mark.index()), mark.generation())));
         }
     }
 
     void tick() {
-        entries.tick();
+        sync.tick();
         pace.tick();
         full.tick();
     }
@@ -151,10 +155,13 @@ final class GroupDriver {
                     return;
                 }
                 if (step instanceof AppendRequest request) {
-                    append(from, pace.admit(request, payload.readableBytes()));
+                    append(from, request, payload.readableBytes());
                 } else {
                     full.receiving(from, step, payload);
                     core.step(from, step);
+                    if (step instanceof ReadIndexRequest) {
+                        feed.sendNowTo(from); // Its read waits for all committed entries.
+                    }
                 }
             });
         } catch (IllegalArgumentException e) {
@@ -171,8 +178,10 @@ final class GroupDriver {
         return index > 0 && !listener.keepsLogWhenSuperseded(index <= core.commitIndex());
     }
 
-    private void append(int from, AppendRequest request) {
+    private void append(int from, AppendRequest received, int bytes) {
+        AppendRequest request = pace.admit(received, bytes);
         if (canContinueWith(request)) {
+            sync.received(request, bytes);
             core.step(from, request);
         }
         pace.releaseAfter(core.lastIndex());
@@ -188,13 +197,6 @@ final class GroupDriver {
             return false;
         }
         return listener.takesEntries(request) && (!core.isAddedBackBy(request) || listener.keepsLogWhenAddedBack());
-    }
-
-    /** Tells up-to-date followers how far entries are committed, where nothing else has told them. */
-    void sendCommitNotices() {
-        if (!closed && role == Role.LEADER) {
-            feed.sendCommitNotices();
-        }
     }
 
     void close() {
@@ -229,9 +231,11 @@ final class GroupDriver {
         }
         working = true;
         try {
-            while (!closed && core.hasReady()) {
-                carryOut(core.ready());
-            }
+            do {
+                while (!closed && core.hasReady()) {
+                    carryOut(core.ready());
+                }
+            } while (!closed && feed.sendUrgent());
         } finally {
             working = false;
         }
@@ -241,10 +245,10 @@ final class GroupDriver {
         }
         reportReplication();
         // The answer that a commit still needs will wake the loop anyway.
-        setAwaitsDisk(closed || !core.awaitsFollowers());
+        setAwaitsDisk(closed || !(role == Role.LEADER ? core.awaitsFollowers() : sync.mayHearLate()));
         if (!closed
                 && (core.needsTicks()
-                        || entries.isFlushOwed()
+                        || sync.needsTicks()
                         || pace.needsTicks()
                         || !full.nodes().isEmpty())) {
             host.needsTicks(group);
@@ -276,7 +280,7 @@ final class GroupDriver {
         }
         for (Envelope envelope : ready.messages()) {
             RaftMessage message = envelope.message();
-            if (pace.maySend(message)) {
+            if (!sync.defers(envelope.to(), message) && pace.maySend(message)) {
                 ByteBuf payload = message instanceof AppendResponse ? full.report() : witness.payloadOf(message);
                 outbox.add(envelope.to(), group.id(), message, payload);
             }
@@ -356,7 +360,7 @@ final class GroupDriver {
         intake.reached(commitIndex);
         listener.committed(commitIndex);
         if (role == Role.LEADER) {
-            host.owesNotices(group, group.options().promptCommits());
+            feed.committed();
         }
     }
 }

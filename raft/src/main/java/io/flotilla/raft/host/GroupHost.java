@@ -1,5 +1,6 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.raft.core.FollowerRanking;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.host.ElectionCause.Kind;
 import io.flotilla.raft.message.MalformedMessageException;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -61,7 +61,7 @@ public final class GroupHost {
     private final LongSupplier nanoTime;
     private final Map<GroupId, RaftGroup> groups = new LinkedHashMap<>();
     private final TickQueue ticking = new TickQueue();
-    private final Set<RaftGroup> owingNotices = new LinkedHashSet<>();
+    private final FollowerRanking ranking = new FollowerRanking();
     private final ElectionSlots elections = new ElectionSlots();
 
     /** Where groups are open that are not open here, the last heard of last: whom to tell if they will be. */
@@ -73,16 +73,11 @@ public final class GroupHost {
     private final Set<Integer> nodesUp = new TreeSet<>();
     private final Set<Integer> silentNodes = new TreeSet<>();
     private final CopyQueue copies;
+    private final DeferredSends deferred;
     private final LinkThrottle linkThrottle;
     private final OpenGroupsNotices openNotices;
     private NodeSet unfit = NodeSet.EMPTY;
     private Runnable onBusy = () -> {};
-
-    /** What is to be sent to followers that no commit waits for. */
-    private List<Runnable> postponed = new ArrayList<>();
-
-    private Runnable onPostponed = this::sendPostponed;
-    private boolean noticesScheduled;
     private boolean turnsScheduled;
 
     /** For each broker that is up, the tick in which it last opened a group or won a group's first election. */
@@ -98,6 +93,8 @@ public final class GroupHost {
         this.openNotices = new OpenGroupsNotices(outbox);
         this.linkThrottle = new LinkThrottle(outbox::pendingBytes, nanoTime, () -> this.onBusy.run());
         this.copies = new CopyQueue(nanoTime, () -> this.onBusy.run());
+        this.deferred = new DeferredSends(outbox, nanoTime, () -> this.onBusy.run());
+        outbox.beforeFlush(deferred::joinFrames);
         this.loop = loop;
         this.allocator = allocator;
         this.nanoTime = nanoTime;
@@ -110,6 +107,7 @@ public final class GroupHost {
      */
     public RaftGroup open(
             GroupId id, RaftCore core, GroupStorage storage, GroupListener listener, RaftGroup.Options options) {
+        core.shareRanking(ranking);
         RaftGroup group = new RaftGroup(id, core, storage, listener, outbox, this, options);
         if (groups.putIfAbsent(id, group) != null) {
             throw new IllegalStateException("group " + id + " is open already");
@@ -199,55 +197,23 @@ public final class GroupHost {
         copies.tick();
         linkThrottle.tick();
         openNotices.tick();
+        ranking.tick();
+        deferred.tick();
         ticking.tick(elections);
     }
 
     /** Whether ticks would do nothing: then they may be left out until {@link #onBusy} is told. */
     public boolean isIdle() {
-        return ticking.isEmpty() && openNotices.isEmpty() && copies.isEmpty() && !linkThrottle.isHoldingBack();
+        return ticking.isEmpty()
+                && deferred.isEmpty()
+                && openNotices.isEmpty()
+                && copies.isEmpty()
+                && !linkThrottle.isHoldingBack();
     }
 
-    /** Whether {@link #sendCommitNotices} has something to send. */
-    public boolean owesNotices() {
-        return !owingNotices.isEmpty();
-    }
-
-    /**
-     * What to do when ticks begin to matter, or notices are owed that nothing else sends, on the loop; it may be told so more than
-     * once.
-     */
+    /** What to do when ticks begin to matter, on the loop; it may be told so more than once. */
     public void onBusy(Runnable action) {
         onBusy = action;
-    }
-
-    /**
-     * What to do, on the loop, when something is to be sent that nobody waits for: call {@link #sendPostponed} a little later. What
-     * more has come by then goes with it, which saves most of the messages. Without this it is sent at once.
-     */
-    public void onPostponed(Runnable action) {
-        onPostponed = action;
-    }
-
-    /** Sends what waited for more to go with it. */
-    public void sendPostponed() {
-        List<Runnable> due = postponed;
-        postponed = new ArrayList<>();
-        due.forEach(Runnable::run);
-    }
-
-    /** Has something sent that nobody waits for. */
-    void sendLater(Runnable send) {
-        postponed.add(send);
-        if (postponed.size() == 1) {
-            onPostponed.run();
-        }
-    }
-
-    /** Tells followers of commits they have not heard of by another message. */
-    public void sendCommitNotices() {
-        noticesScheduled = false;
-        owingNotices.forEach(RaftGroup::sendCommitNotices);
-        owingNotices.clear();
     }
 
     /** Takes one message for one group; does not release the payload. Messages for groups not open here are ignored. */
@@ -402,15 +368,8 @@ public final class GroupHost {
         }
     }
 
-    void owesNotices(RaftGroup group, boolean promptly) {
-        boolean isFirst = owingNotices.isEmpty();
-        owingNotices.add(group);
-        if (promptly && !noticesScheduled) {
-            noticesScheduled = true;
-            loop.execute(this::sendCommitNotices);
-        } else if (isFirst) {
-            onBusy.run();
-        }
+    DeferredSends deferred() {
+        return deferred;
     }
 
     ByteBufAllocator allocator() {
@@ -471,7 +430,6 @@ public final class GroupHost {
     void remove(RaftGroup group) {
         if (groups.remove(group.id(), group)) {
             ticking.remove(group);
-            owingNotices.remove(group);
             elections.end(group);
             closed.add(group.id());
             if (closed.size() > MAX_CLOSED) {

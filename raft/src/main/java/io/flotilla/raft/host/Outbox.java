@@ -44,6 +44,7 @@ public final class Outbox {
     private final IntConsumer lost;
     private final Map<Integer, Batch> batches = new TreeMap<>();
     private final Runnable flush = this::flush;
+    private Runnable beforeFlush = () -> {};
     private boolean flushScheduled;
 
     /** @param lost told, with the node id, that something could not be sent and is lost */
@@ -140,6 +141,17 @@ public final class Outbox {
         return transport.pendingBytes(node) + (batch == null ? 0 : batch.bytes());
     }
 
+    /** Whether a frame of messages leaves for this node when the turn ends. */
+    boolean hasMessagesFor(int node) {
+        Batch batch = batches.get(node);
+        return batch != null && batch.bytes() > 0;
+    }
+
+    /** The action runs just before a turn's frames leave, and may add to them. */
+    void beforeFlush(Runnable action) {
+        beforeFlush = action;
+    }
+
     private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
@@ -148,7 +160,11 @@ public final class Outbox {
     }
 
     private void flush() {
-        flushScheduled = false;
+        try {
+            beforeFlush.run();
+        } finally {
+            flushScheduled = false;
+        }
         for (Map.Entry<Integer, Batch> entry : batches.entrySet()) {
             sendAll(entry.getKey(), entry.getValue());
         }

@@ -20,8 +20,8 @@ public final class RaftGroup implements LeaderControl {
      * How a group is treated among others.
      *
      * @param internal ticked, and so elected, before other groups
-     * @param promptCommits followers hear of a commit in the same turn of the loop; otherwise with the next entries or
-     *     heartbeat, which saves messages
+     * @param promptCommits all followers get entries and hear of commits in the same turn of the loop; otherwise the messages that
+     *     no commit waits for are {@linkplain DeferredSends deferred}
      * @param first what this replica does about the group's first leader
      * @param preferred the node whose replica is to stand first, or {@link RaftCore#NO_NODE} if that is not known
      */
@@ -322,10 +322,6 @@ public final class RaftGroup implements LeaderControl {
     /** Takes a message; the payload stays the caller's. */
     void receive(int from, RaftMessage message, ByteBuf payload) {
         driver.receive(from, message, payload);
-    }
-
-    void sendCommitNotices() {
-        driver.sendCommitNotices();
     }
 
     void close() {

@@ -36,6 +36,9 @@ final class Succession {
     private int standingTicks;
     private boolean standNext;
 
+    /** The leader's broker is gone, and another replica is its successor. */
+    private boolean awaitsSuccessor;
+
     /** This is the preferred replica of a group that had a leader before, and it has heard of none since it was opened. */
     private boolean restarted;
 
@@ -71,9 +74,11 @@ final class Succession {
 
     /** A candidate with less of the log may need this replica to stand instead. */
     void askedForVote(VoteRequest request) {
-        defers = defers
-                && request.lastIndex() >= core.lastIndex()
-                && request.lastTerm() >= core.termAt(core.lastIndex());
+        if (request.lastIndex() < core.lastIndex() || request.lastTerm() < core.termAt(core.lastIndex())) {
+            defers = false;
+            standNext |= awaitsSuccessor && !host.unfit().contains(host.nodeId());
+            awaitsSuccessor = false;
+        }
     }
 
     /** True if this replica is to stand again in this tick: the others may have opened the fresh group only after it asked. */
@@ -94,11 +99,13 @@ final class Succession {
         }
         restarted &= waits;
         defers &= waits;
+        awaitsSuccessor &= waits;
     }
 
     /** A broker is gone. */
     void peerDown(int node) {
         standNext = node == core.leaderId() && isSuccessor(node);
+        awaitsSuccessor = node == core.leaderId() && !standNext;
     }
 
     boolean hasTurn() {

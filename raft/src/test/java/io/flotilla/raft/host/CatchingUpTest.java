@@ -136,8 +136,7 @@ class CatchingUpTest extends ThreeBrokers {
         member(1).propose("a");
         cluster.run();
         cluster.node(2).host.nodeDown(1);
-        cluster.node(1).host.sendCommitNotices();
-        cluster.run();
+        cluster.sendDeferred();
         cluster.node(2).host.nodeUp(1);
         // Shows who leads, and not how far entries are committed.
         ConfirmRequest confirm = new ConfirmRequest(member(1).group.core().term(), 1, 0, 0);

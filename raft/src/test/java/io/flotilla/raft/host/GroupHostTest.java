@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.Role;
-import io.flotilla.raft.host.HostCluster.Member;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -107,54 +105,6 @@ class GroupHostTest extends ThreeBrokers {
         assertThat(cluster.node(3).host.isIdle()).isTrue();
     }
 
-    @Test
-    void whoIsNotNeededForACommitIsSentManySmallEntriesAtOnce() {
-        open();
-        cluster.tick(1);
-        AtomicInteger postponed = new AtomicInteger();
-        cluster.node(1).host.onPostponed(postponed::incrementAndGet);
-        for (int index = 2; index <= 6; index++) {
-            member(1).propose("a");
-            cluster.run();
-            assertThat(member(1).committed).isEqualTo(index);
-        }
-        assertThat(received()).containsExactlyInAnyOrder(1L, 6L);
-        assertThat(postponed).hasValue(1);
-        assertThat(member(1).group.core()).matches(core -> core.isCaughtUp(2) && core.isCaughtUp(3), "both follow");
-
-        cluster.frames = 0;
-        cluster.node(1).host.sendPostponed();
-        assertThat(cluster.frames).isLessThanOrEqualTo(1);
-        cluster.run();
-        assertThat(received()).containsExactly(6L, 6L);
-    }
-
-    @Test
-    void whatIsSentLaterForOneGroupDoesNotHangOnAnother() {
-        open();
-        cluster.openEverywhere(1);
-        cluster.tick(1);
-        cluster.node(1).host.onPostponed(() -> {});
-        Member broken = member(1);
-        Member sound = cluster.node(1).members.get(1);
-        for (Member member : List.of(broken, sound)) {
-            member.propose("a");
-        }
-        cluster.run();
-        broken.storage.refusal = new IllegalStateException("the log makes no sense");
-
-        cluster.node(1).host.sendPostponed();
-        cluster.run();
-        assertThat(broken.failure).isSameAs(broken.storage.refusal);
-        assertThat(List.of(2, 3))
-                .allMatch(node -> cluster.node(node).members.get(1).group.core().lastIndex() == 2);
-    }
-
-    private List<Long> received() {
-        return List.of(
-                member(2).group.core().lastIndex(), member(3).group.core().lastIndex());
-    }
-
     /** Up to where each follower has the log on disk, as the leader knows. */
     private List<Long> durable() {
         return member(1).group.core().status().peers().stream()
@@ -168,27 +118,6 @@ class GroupHostTest extends ThreeBrokers {
         cluster.frames = 0;
         cluster.tick(100);
         assertThat(cluster.frames).isZero();
-    }
-
-    @Test
-    void commitsOfOrdinaryGroupsAreToldWithTheNextRoundOfNotices() {
-        for (int node = 1; node <= 3; node++) {
-            cluster.node(node).open(0, false);
-        }
-        cluster.run();
-        member(1).propose("a");
-        cluster.run();
-        assertThat(member(1).committed).isEqualTo(2);
-        assertThat(member(2).committed).isLessThan(2);
-
-        cluster.node(1).host.sendCommitNotices();
-        cluster.run();
-        assertThat(member(2).committed).isEqualTo(2);
-
-        assertThat(cluster.node(1).host.owesNotices()).isFalse();
-        cluster.frames = 0;
-        cluster.node(1).host.sendCommitNotices();
-        assertThat(cluster.frames).as("told already").isZero();
     }
 
     @Test

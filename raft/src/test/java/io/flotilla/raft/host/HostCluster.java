@@ -143,6 +143,12 @@ final class HostCluster {
         }
     }
 
+    /** Lets the deferred messages become overdue, and ticks once. */
+    void sendDeferred() {
+        nanoTime += DeferredSends.OVERDUE_NANOS;
+        tick(1);
+    }
+
     /** The node that leads a group, as far as it knows itself; null if none does. */
     Node leader(int group) {
         Node leader = null;

@@ -1,0 +1,81 @@
+package io.flotilla.raft.core;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Which of two brokers has lately acknowledged first. The groups that share a ranking await the same followers, so a request for many
+ * partitions costs one frame and one follower's sync. A group that was idle also learns here that its follower has become slow.
+ *
+ * <p>The choice affects only timing: every follower gets every entry, and every acknowledgement counts. Not thread-safe.
+ */
+@NullMarked
+public final class FollowerRanking {
+    /** One late acknowledgement does not change the order, and a few in a row do. */
+    private static final int MAX_LEAD = 2;
+
+    private static final int TICKS_PER_RACE = 25;
+
+    /** By pair of nodes: the wins of the lower id less those of the higher. Never 0. */
+    private final Map<Long, Integer> leads = new HashMap<>();
+
+    private int ticksSinceRace;
+
+    /** Counts the time until the next entry that all followers sync at once. Without such races, a loser could never win again. */
+    public void tick() {
+        ticksSinceRace = Math.min(TICKS_PER_RACE, ticksSinceRace + 1);
+    }
+
+    /** The voters that hold a newly committed index have beaten the awaited ones that do not. */
+    void record(Progress[] peers, long commitIndex) {
+        for (Progress loser : peers) {
+            if (loser.isVoter() && loser.isUp() && loser.isAwaited() && loser.matchIndex() < commitIndex) {
+                for (Progress winner : peers) {
+                    if (winner.isVoter() && winner.matchIndex() >= commitIndex) {
+                        leads.merge(pair(winner, loser), winner.node < loser.node ? 1 : -1, FollowerRanking::addWin);
+                    }
+                }
+            }
+        }
+    }
+
+    private static int addWin(int lead, int win) {
+        return lead + win == 0 ? win : Math.max(-MAX_LEAD, Math.min(MAX_LEAD, lead + win));
+    }
+
+    /** Chooses the followers that the entry after {@code lastIndex} awaits. Only one that holds the whole log replaces another. */
+    void choose(Progress[] peers, long lastIndex) {
+        boolean race = ticksSinceRace == TICKS_PER_RACE;
+        for (Progress spare : peers) {
+            if (spare.isAwaited() || spare.matchIndex() < lastIndex || !spare.isCaughtUp(lastIndex)) {
+                continue;
+            }
+            if (race) {
+                ticksSinceRace = 0;
+                spare.setAwaited(true);
+            } else {
+                replaceSlower(peers, spare);
+            }
+        }
+    }
+
+    private void replaceSlower(Progress[] peers, Progress spare) {
+        for (Progress peer : peers) {
+            if (peer.isAwaited() && peer.isVoter() && (!peer.isUp() || isFaster(spare, peer))) {
+                peer.setAwaited(false);
+                spare.setAwaited(true);
+                return;
+            }
+        }
+    }
+
+    private boolean isFaster(Progress one, Progress other) {
+        int lead = leads.getOrDefault(pair(one, other), 0);
+        return one.node < other.node ? lead > 0 : lead < 0;
+    }
+
+    private static long pair(Progress one, Progress other) {
+        return ((long) Math.min(one.node, other.node) << Integer.SIZE) | Math.max(one.node, other.node);
+    }
+}

@@ -1,0 +1,237 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.raft.host.GroupHost;
+import io.flotilla.raft.host.PeerFrame;
+import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.sim.world.SimProcess;
+import io.flotilla.sim.world.SimWorld;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.FindCoordinatorRequest;
+import io.flotilla.wire.message.FindCoordinatorResponse;
+import io.flotilla.wire.message.OffsetCommitRequest;
+import io.flotilla.wire.message.OffsetCommitResponse;
+import io.flotilla.wire.message.ProduceRequest;
+import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Bounds what three brokers spend on a small write, when requests arrive at random for many mostly idle partitions. Lower a bound when
+ * you make something cheaper.
+ */
+@Tag("ci")
+class CommitRatchetTest {
+    private static final int PARTITIONS_PER_BROKER = 20;
+    private static final int GROUPS = 12;
+    private static final int REQUESTS = 400;
+
+    /** Two round trips and a sync take 0.9 ms, so a wait for a deferred message shows. */
+    private static final double LATENCY_MS = 0.96;
+
+    /** A loop whose turns are further apart has slept in between. */
+    private static final long SLEEP_NANOS = 10_000;
+
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    private final CalmCluster cluster = new CalmCluster(
+            Map.of("offsets.topic.num.partitions", String.valueOf(GROUPS), "log.scrub.interval.ms", "0"));
+    private final Random random = new Random(1);
+    private long messages;
+    private long frames;
+    private long wakeUps;
+    private long latencyNanos;
+
+    /** Averages per request. Each of Raft's frames costs a socket write, and each flush round a sync. */
+    private record Cost(double messages, double frames, double rounds, double wakeUps, double latencyMs) {}
+
+    @BeforeEach
+    void start() {
+        cluster.start(3);
+        for (int broker = 1; broker <= 3; broker++) {
+            createTopicLedBy(broker);
+            count(cluster.broker(broker).process());
+        }
+        cluster.run(1_000);
+    }
+
+    @ParameterizedTest(name = "{0} requests/s for {1} partitions each")
+    @CsvSource({"2000, 1, 4.5, 2.15, 1.8, 4.1", "400, 1, 4.9, 2.45, 2.05, 5.1", "400, 4, 17.5, 2.55, 2.1, 5.3"})
+    void aProduce(int rate, int partitions, double messages, double frames, double rounds, double wakeUps) {
+        assertAtMost(new Cost(messages, frames, rounds, wakeUps, LATENCY_MS), measure(rate, () -> produce(partitions)));
+    }
+
+    @Test
+    void anOffsetCommit() {
+        int[] coordinators = IntStream.range(0, GROUPS).map(this::coordinatorOf).toArray();
+        cluster.run(1_000);
+        Cost cost = measure(400, () -> {
+            int group = random.nextInt(GROUPS);
+            return commitOffset(group, coordinators[group]);
+        });
+        assertAtMost(new Cost(4.2, 2.55, 2.1, 5.3, LATENCY_MS), cost);
+    }
+
+    private static void assertAtMost(Cost bound, Cost cost) {
+        assertThat(cost.messages()).as("messages").isBetween(2.0, bound.messages());
+        assertThat(cost.frames()).as("frames").isLessThanOrEqualTo(bound.frames());
+        assertThat(cost.rounds()).as("flush rounds").isLessThanOrEqualTo(bound.rounds());
+        assertThat(cost.wakeUps()).as("wake-ups of event loops").isLessThanOrEqualTo(bound.wakeUps());
+        assertThat(cost.latencyMs()).as("ms until the response").isLessThanOrEqualTo(bound.latencyMs());
+    }
+
+    private Cost measure(int rate, Supplier<CompletableFuture<Boolean>> request) {
+        send(REQUESTS / 2, rate, request);
+        messages = 0;
+        frames = 0;
+        wakeUps = 0;
+        latencyNanos = 0;
+        long roundsBefore = rounds();
+        send(REQUESTS, rate, request);
+        double all = REQUESTS;
+        return new Cost(
+                messages / all, frames / all, (rounds() - roundsBefore) / all, wakeUps / all, latencyNanos / 1e6 / all);
+    }
+
+    private void send(int count, int rate, Supplier<CompletableFuture<Boolean>> request) {
+        List<Boolean> succeeded = new ArrayList<>();
+        long delay = 0;
+        for (int i = 0; i < count; i++) {
+            delay += (long) (-Math.log(random.nextDouble()) * SimWorld.SECOND / rate);
+            cluster.world.after(delay, () -> {
+                long sent = cluster.world.now();
+                var unused = request.get().thenAccept(success -> {
+                    latencyNanos += cluster.world.now() - sent;
+                    succeeded.add(success);
+                });
+            });
+        }
+        cluster.runUntil(() -> succeeded.size() == count);
+        assertThat(succeeded).containsOnly(true);
+    }
+
+    private void count(SimProcess process) {
+        process.observeFrames(frame -> {
+            if (PeerFrame.kind(frame) == PeerFrame.MESSAGES) {
+                frames++;
+                GroupHost.forEachMessage(frame, (group, message, payload) -> messages++);
+            }
+        });
+        long[] lastTurn = {0};
+        process.observe(() -> {
+            if (process.lastLoop() != null) {
+                wakeUps += cluster.world.now() - lastTurn[0] > SLEEP_NANOS ? 1 : 0;
+                lastTurn[0] = cluster.world.now();
+            }
+        });
+    }
+
+    private long rounds() {
+        return IntStream.rangeClosed(1, 3)
+                .mapToObj(id -> cluster.broker(id).broker().replicas().metadata())
+                .mapToLong(replica -> replica.directory().flushRounds())
+                .sum();
+    }
+
+    private void createTopicLedBy(int broker) {
+        List<Integer> replicas = List.of(broker, broker % 3 + 1, (broker + 1) % 3 + 1);
+        var topic = CreateTopicsRequest.Topic.builder()
+                .name("t" + broker)
+                .numPartitions(-1)
+                .replicationFactor((short) -1)
+                .assignments(IntStream.range(0, PARTITIONS_PER_BROKER)
+                        .mapToObj(partition -> new CreateTopicsRequest.Assignment(partition, replicas))
+                        .toList())
+                .build();
+        var create = CreateTopicsRequest.builder()
+                .timeoutMs(5_000)
+                .topics(List.of(topic))
+                .build();
+        assertThat(cluster.ask(create, CreateTopicsResponse.class, answer -> answer.topics()
+                        .get(0)
+                        .errorCode()))
+                .isEqualTo(ErrorCode.NONE);
+    }
+
+    private CompletableFuture<Boolean> produce(int partitions) {
+        int broker = 1 + random.nextInt(3);
+        List<Integer> all = new ArrayList<>(
+                IntStream.range(0, PARTITIONS_PER_BROKER).boxed().toList());
+        Collections.shuffle(all, random);
+        var topic = ProduceRequest.Topic.builder()
+                .name("t" + broker)
+                .partitionData(all.stream().limit(partitions).map(this::batch).toList())
+                .build();
+        var request = ProduceRequest.builder()
+                .acks((short) -1)
+                .timeoutMs(5_000)
+                .topicData(List.of(topic))
+                .build();
+        return cluster.call(
+                broker,
+                request,
+                9,
+                ProduceResponse.class,
+                answer -> answer.responses().get(0).partitionResponses().stream()
+                        .allMatch(partition -> partition.errorCode() == 0));
+    }
+
+    private ProduceRequest.Partition batch(int partition) {
+        try (RecordBatchBuilder batch = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
+            batch.append(cluster.broker(1).process().millis(), new byte[16], new byte[100]);
+            return new ProduceRequest.Partition(partition, batch.build());
+        }
+    }
+
+    private int coordinatorOf(int group) {
+        var find = FindCoordinatorRequest.builder()
+                .coordinatorKeys(List.of("g" + group))
+                .build();
+        int[] found = {-1};
+        cluster.runUntil(() -> {
+            found[0] = cluster.await(
+                    cluster.call(3, find, 6, FindCoordinatorResponse.class, answer -> answer.coordinators()
+                            .get(0)
+                            .nodeId()));
+            return found[0] >= 0;
+        });
+        return found[0];
+    }
+
+    private CompletableFuture<Boolean> commitOffset(int group, int coordinator) {
+        var partition = OffsetCommitRequest.Partition.builder()
+                .committedOffset(cluster.world.now())
+                .build();
+        var topic = OffsetCommitRequest.Topic.builder()
+                .name("t1")
+                .partitions(List.of(partition))
+                .build();
+        var request = OffsetCommitRequest.builder()
+                .groupId("g" + group)
+                .topics(List.of(topic))
+                .build();
+        return cluster.call(
+                coordinator,
+                request,
+                8,
+                OffsetCommitResponse.class,
+                answer -> answer.topics().get(0).partitions().get(0).errorCode() == 0);
+    }
+}
