@@ -21,7 +21,7 @@ final class DeferredSends {
 
     /** Adds its messages to the outbox, if it still has any. Must not throw. */
     interface Sender {
-        /** @param overdue whether it found no frame to share */
+        /** Sends now; {@code overdue} if it found no frame to share. */
         void sendDeferred(boolean overdue);
     }
 
