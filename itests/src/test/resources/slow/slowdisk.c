@@ -3,6 +3,7 @@
  * The file $SLOWDISK_CONTROL holds `struct control`, which SlowMachines changes and reads while the process runs. 0 means no limit.
  * Writes go to the page cache at full speed. A sync sends the file's new bytes to the device, taking turns with other I/O, and then
  * waits for the latency. Reads do the same, unless the file was written or the block read within cache_s.
+ * Each takes one I/O per 256 KiB, and at least one. It occupies the device for its bytes or for its I/Os, whichever takes longer.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -19,8 +20,8 @@
 #include <time.h>
 #include <unistd.h>
 
-struct control { int64_t latency_us, bytes_per_s, bytes_written, bytes_read, cache_s; };
-enum { FDS = 1 << 20, BLOCK = 64 << 10, CACHE_SLOTS = 1 << 20 };
+struct control { int64_t latency_us, bytes_per_s, bytes_written, bytes_read, cache_s, iops; };
+enum { FDS = 1 << 20, BLOCK = 64 << 10, IO_BYTES = 256 << 10, CACHE_SLOTS = 1 << 20 };
 /* A thread that wakes late on a busy machine may make up for this much. */
 static const int64_t SLACK_NS = 10000000;
 
@@ -55,14 +56,19 @@ static int is_slow(int fd) { return fd >= 0 && fd < FDS && slow[fd]; }
 
 static int64_t first_block(int64_t bytes) { return bytes < BLOCK ? bytes : BLOCK; }
 
+static void occupy_device(int64_t ns) {
+    pthread_mutex_lock(&device);
+    if (free_at < now() - SLACK_NS) free_at = now() - SLACK_NS;
+    int64_t done = free_at += ns;
+    pthread_mutex_unlock(&device);
+    sleep_until(done);
+}
+
 static void transfer(int64_t bytes, volatile int64_t *counter) {
-    for (int64_t left = bytes, rate = control->bytes_per_s; left > 0 && rate; left -= BLOCK) {
-        pthread_mutex_lock(&device);
-        if (free_at < now() - SLACK_NS) free_at = now() - SLACK_NS;
-        int64_t done = free_at += first_block(left) * 1000000000 / rate;
-        pthread_mutex_unlock(&device);
-        sleep_until(done);
-    }
+    int64_t rate = control->bytes_per_s, iops = control->iops, ios = 1 + (bytes - 1) / IO_BYTES;
+    int64_t by_size = rate ? bytes * 1000000000 / rate : 0, by_count = iops ? ios * 1000000000 / iops : 0;
+    if (by_count > by_size) occupy_device(by_count);
+    else for (int64_t left = bytes; left > 0 && rate; left -= BLOCK) occupy_device(first_block(left) * 1000000000 / rate);
     sleep_until(now() + control->latency_us * 1000);
     ADD(*counter, bytes);
 }

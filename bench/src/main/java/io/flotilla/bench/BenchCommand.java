@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             "",
             "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory. The systems take turns."
                     + " Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes about 40 minutes on two cores. It needs a source checkout, kcat and gcc."
+                    + " takes about 45 minutes on two cores. It needs a source checkout, kcat and gcc."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
@@ -53,14 +53,15 @@ public final class BenchCommand implements ExtraCommand {
                     "What to measure: standard, all, or with commas between steady_6k, latency_fractions, produce_1k, produce_100b, produce_lz4, produce_zstd,"
                             + " latency_1k, consume_1k, latency_curve, end_to_end, spread_300, highest_rate, services_50, lagging_readers,"
                             + " transactions_1, transactions_16, share_8, quota, event_loops, idle_1000, rebalance_200, failover, tls_1k,"
-                            + " volume_16k, long_line, round_trips, partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
+                            + " volume_16k, volume_2k, long_line, round_trips, partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
                             + " (default: ${DEFAULT-VALUE}, which runs what the README and the sizing model need).")
     private String workloads = Plan.STANDARD;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "How often each system is measured, 1 to 20; A-B-B-A is 2 (default: ${DEFAULT-VALUE}).")
+            description =
+                    "How often each system is measured, 1 to 20; A-B-B-A is 2 (default: ${DEFAULT-VALUE}). The standard plan runs some workloads once.")
     private int rounds = 3;
 
     @Option(

@@ -98,7 +98,7 @@ final class CommonOptions {
             names = "--docs",
             paramLabel = "FILE",
             description = "The page to write the results to; pictures and raw figures go beside it (default:"
-                    + " docs/internals/benchmarks.md of the checkout; docs/operate/scaling.md for scale).")
+                    + " docs/internals/benchmarks.md of the checkout).")
     private Path docs;
 
     @Option(names = "--no-docs", description = "Print only.")
@@ -244,15 +244,10 @@ final class CommonOptions {
 
     /** The page to write; empty for none. */
     Optional<Path> docs(Path home) {
-        return docs(home, "internals/benchmarks.md");
-    }
-
-    /** The page to write, which is {@code defaultPage} in the checkout's docs unless the user names one; empty for none. */
-    Optional<Path> docs(Path home, String defaultPage) {
         if (!writesDocs()) {
             return Optional.empty();
         }
-        return Optional.of(docs == null ? home.resolve("docs").resolve(defaultPage) : docs);
+        return Optional.of(docs == null ? home.resolve("docs/internals/benchmarks.md") : docs);
     }
 
     /** Names with commas between, each once, in the user's order. */

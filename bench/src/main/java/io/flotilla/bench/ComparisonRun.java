@@ -107,9 +107,8 @@ final class ComparisonRun {
         try (Stage stage = new Stage(
                 session, results, options.scale(), () -> comparison(false).write(saved))) {
             for (Workload workload : workloads) {
-                List<Turn> planned = turns.stream()
-                        .filter(turn -> plan.runs(workload, turn.system()))
-                        .toList();
+                List<Turn> planned =
+                        turns.stream().filter(turn -> plan.runs(workload, turn)).toList();
                 List<Turn> open = results.reopen(workload, planned);
                 Optional<String> missing = workload.missingProgram();
                 if (missing.isPresent()) {

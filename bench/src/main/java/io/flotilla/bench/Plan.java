@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Which workloads each system runs. Workloads that a user names run everywhere. The standard plan saves time by
- * running each only where the report needs it.
+ * running each only where, and as often as, the report needs it.
  *
  * @param workloads in the order in which they run
  * @param references systems that the standard plan adds for one comparison each
@@ -19,15 +19,20 @@ import org.jspecify.annotations.NullMarked;
 record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> references) {
     static final String STANDARD = "standard";
 
-    private static final Set<Workload> BESIDE_KAFKA =
-            EnumSet.of(Workload.STEADY_6K, Workload.HIGHEST_RATE, Workload.FAILOVER);
-    private static final Set<Workload> BESIDE_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
-    private static final Set<Workload> ALONE = EnumSet.of(
+    private static final Set<Workload> BESIDE_KAFKA = EnumSet.of(
+            Workload.STEADY_6K,
             Workload.CONSUME_1K,
-            Workload.VOLUME_16K,
-            Workload.LONG_LINE,
-            Workload.ROUND_TRIPS,
-            Workload.PARTITIONS_10K);
+            Workload.HIGHEST_RATE,
+            Workload.SERVICES_50,
+            Workload.TRANSACTIONS_16,
+            Workload.SHARE_8,
+            Workload.FAILOVER);
+    private static final Set<Workload> BESIDE_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
+    private static final Set<Workload> ALONE = EnumSet.of(Workload.VOLUME_16K);
+
+    /** Slow, or nearly the same in every round. */
+    private static final Set<Workload> ALONE_AND_ONCE =
+            EnumSet.of(Workload.VOLUME_2K, Workload.LONG_LINE, Workload.ROUND_TRIPS, Workload.PARTITIONS_10K);
 
     static Plan of(List<Workload> workloads) {
         return new Plan(workloads, false, List.of());
@@ -39,6 +44,7 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
             all.addAll(BESIDE_THE_FLOOR);
         }
         all.addAll(ALONE);
+        all.addAll(ALONE_AND_ONCE);
         return new Plan(List.copyOf(all), true, references);
     }
 
@@ -59,15 +65,18 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
         return groups;
     }
 
-    boolean runs(Workload workload, SystemUnderTest system) {
-        return workload.isFor(system) && (!standard || isNeeded(workload, system));
+    boolean runs(Workload workload, Turn turn) {
+        return workload.isFor(turn.system()) && (!standard || isNeeded(workload, turn));
     }
 
-    private boolean isNeeded(Workload workload, SystemUnderTest system) {
-        if (references.contains(system)) {
+    private boolean isNeeded(Workload workload, Turn turn) {
+        if (turn.round() > 1 && ALONE_AND_ONCE.contains(workload)) {
+            return false;
+        }
+        if (references.contains(turn.system())) {
             return workload == Workload.PARTITIONS_10K;
         }
-        return !system.isKafka() || BESIDE_KAFKA.contains(workload);
+        return !turn.system().isKafka() || BESIDE_KAFKA.contains(workload);
     }
 
     /** The most GB that brokers hold at a time. */

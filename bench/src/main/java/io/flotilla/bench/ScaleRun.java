@@ -64,7 +64,7 @@ final class ScaleRun {
         out.println(table.text());
         failures.forEach((what, why) -> out.println("FAILED  " + what + ": " + why));
         out.flush();
-        Optional<Path> docs = options.docs(session.installation().home(), "operate/scaling.md");
+        Optional<Path> docs = options.docs(session.installation().home());
         if (docs.isPresent()) {
             write(docs.get(), table);
         }

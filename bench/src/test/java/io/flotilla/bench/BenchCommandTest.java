@@ -97,12 +97,32 @@ class BenchCommandTest {
         assertThat(workloads(plan, SystemUnderTest.BARE_DURABLE))
                 .containsExactly(Workload.PRODUCE_1K, Workload.SPREAD_300);
         assertThat(workloads(plan, SystemUnderTest.KAFKA))
-                .containsExactly(Workload.STEADY_6K, Workload.HIGHEST_RATE, Workload.FAILOVER);
+                .containsExactly(
+                        Workload.STEADY_6K,
+                        Workload.CONSUME_1K,
+                        Workload.HIGHEST_RATE,
+                        Workload.SERVICES_50,
+                        Workload.TRANSACTIONS_16,
+                        Workload.SHARE_8,
+                        Workload.FAILOVER)
+                .as("these run first")
+                .isEqualTo(plan.byCluster().get(0));
+    }
+
+    @Test
+    void onlyTheStandardPlanSkipsRounds() {
+        Turn second = new Turn(2, SystemUnderTest.FLOTILLA);
+        Plan standard = Plan.standardWith(List.of(), List.of());
+
+        assertThat(standard.runs(Workload.SERVICES_50, second)).isTrue();
+        assertThat(standard.runs(Workload.PARTITIONS_10K, second)).isFalse();
+        assertThat(Plan.of(standard.workloads()).runs(Workload.PARTITIONS_10K, second))
+                .isTrue();
     }
 
     private static List<Workload> workloads(Plan plan, SystemUnderTest system) {
         return plan.workloads().stream()
-                .filter(workload -> plan.runs(workload, system))
+                .filter(workload -> plan.runs(workload, new Turn(1, system)))
                 .toList();
     }
 
@@ -110,7 +130,7 @@ class BenchCommandTest {
     void namedWorkloadsRunOnTheClustersTheyNeed() {
         Plan plan = Plan.of(List.of(
                 Workload.STEADY_6K,
-                Workload.SHARE_8,
+                Workload.SPREAD_300,
                 Workload.QUOTA,
                 Workload.FAILOVER,
                 Workload.TLS_1K,
@@ -119,7 +139,7 @@ class BenchCommandTest {
         assertThat(plan.byCluster())
                 .containsExactly(
                         List.of(Workload.STEADY_6K, Workload.FAILOVER),
-                        List.of(Workload.SHARE_8, Workload.QUOTA),
+                        List.of(Workload.SPREAD_300, Workload.QUOTA),
                         List.of(Workload.TLS_1K),
                         List.of(Workload.PARTITIONS_10K));
     }

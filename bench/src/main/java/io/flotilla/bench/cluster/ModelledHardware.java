@@ -26,6 +26,9 @@ public final class ModelledHardware {
     private static final int LATENCY_MICROS = 0;
     private static final int BYTES_PER_SECOND = 1;
 
+    // Only in the volume's.
+    private static final int IOPS = 5;
+
     private final Programs programs;
     private final Path directory;
     private final String library;
@@ -70,7 +73,8 @@ public final class ModelledHardware {
                 volume(id).toString());
     }
 
-    public void setVolumes(long bytesPerSecond, Duration sync) {
+    public void setVolumes(long bytesPerSecond, int iops, Duration sync) {
+        volumes.forEach(control -> control.put(IOPS, iops));
         set(volumes, bytesPerSecond, sync);
     }
 
@@ -80,7 +84,7 @@ public final class ModelledHardware {
     }
 
     public void removeLimits() {
-        setVolumes(0, Duration.ZERO);
+        setVolumes(0, 0, Duration.ZERO);
         setLinks(0, Duration.ZERO);
     }
 

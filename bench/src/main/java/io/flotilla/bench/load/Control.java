@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Control implements Closeable {
-    private static final Metric CPU_STALL = new Metric("control_cpu_stall_ms", "latest wake-up, ms");
-    private static final Metric DISK_STALL = new Metric("control_disk_stall_ms", "longest sync, ms");
+    public static final Metric CPU_STALL = new Metric("control_cpu_stall_ms", "latest wake-up, ms");
+    public static final Metric DISK_STALL = new Metric("control_disk_stall_ms", "longest sync, ms");
     private static final Metric STOLEN = new Metric("control_stolen_pct", "CPU steal, % of a core");
-    private static final Metric WAITING = new Metric("control_waiting_pct", "waiting brokers, % of a core");
+    private static final Metric WAITING = new Metric("control_waiting_pct", "other systems' idle CPU, % of a core");
 
     /** Their units serve as headings. */
     public static final List<Metric> METRICS = List.of(CPU_STALL, DISK_STALL, STOLEN, WAITING);

@@ -1,9 +1,12 @@
 package io.flotilla.bench.load;
 
 import io.flotilla.bench.cluster.BenchCluster;
+import io.flotilla.bench.cluster.ControlFile;
 import io.flotilla.bench.cluster.Kcat;
 import io.flotilla.bench.load.clients.Stopwatch;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,11 +18,15 @@ import org.jspecify.annotations.Nullable;
 final class HighestRate implements Measurement {
     static final List<Metric> METRICS = List.of(
             new Metric("mb_s", "MB/s"),
+            new Metric("control_disk_mb_s", "MB/s"),
             new Metric("cpu_s_per_gb", "s/GB"),
             new Metric("disk_bytes_per_byte", "per replica"));
 
     /** 2 GB, for the warm-up and for each round. */
     private static final int BLOCKS = 2_000;
+
+    /** So many that the disk's bandwidth limits the control, and not its latency. */
+    private static final int CONTROL_MIB_PER_SYNC = 8;
 
     private @Nullable Kcat kcat;
     private int topics;
@@ -27,12 +34,32 @@ final class HighestRate implements Measurement {
     @Override
     public void warmUp(Target target) throws IOException {
         kcat = Kcat.prepare(target.cluster(), blocks(target));
-        measure(target.unprofiled());
+        sendToNewTopic(target.unprofiled());
         cleanUp(target);
     }
 
     @Override
     public Map<String, Double> measure(Target target) throws IOException {
+        double disk = diskMbPerSecond(target);
+        target.programs().syncDisk();
+        Map<String, Double> figures = sendToNewTopic(target);
+        figures.put("control_disk_mb_s", disk);
+        return figures;
+    }
+
+    /** Writes three synced copies of half a round's bytes at once, and returns the rate of one. */
+    private static double diskMbPerSecond(Target target) throws IOException {
+        Path directory = target.programs().directory();
+        long bytes = (long) blocks(target) * Kcat.BLOCK_BYTES / 2;
+        Stopwatch stopwatch = new Stopwatch();
+        try (var first = new ControlFile(directory, CONTROL_MIB_PER_SYNC, Duration.ZERO, bytes);
+                var second = new ControlFile(directory, CONTROL_MIB_PER_SYNC, Duration.ZERO, bytes);
+                var third = new ControlFile(directory, CONTROL_MIB_PER_SYNC, Duration.ZERO, bytes)) {
+            return (first.awaitFull() + second.awaitFull() + third.awaitFull()) / 3e6 / stopwatch.seconds();
+        }
+    }
+
+    private Map<String, Double> sendToNewTopic(Target target) throws IOException {
         String topic = "bench-highest-" + topics++;
         target.createBalancedTopic(topic, 6);
         target.onMeasured().begin();

@@ -3,7 +3,6 @@ package io.flotilla.bench.load;
 import io.flotilla.bench.load.clients.PerfTools.EndToEnd;
 import io.flotilla.bench.load.clients.PerfTools.Produced;
 import io.flotilla.bench.load.clients.PerfTools.Sending;
-import io.flotilla.bench.load.clients.ServicesLoad;
 import java.io.IOException;
 import java.util.Map;
 
@@ -20,7 +19,6 @@ public final class Latency {
     private static final int RECORD_BYTES = 1024;
     private static final int TIMEOUT_SECONDS = 900;
     private static final int MAX_WARM_UP_SECONDS = 60;
-    private static final int MAX_SERVICES_WARM_UP_SECONDS = 60;
     private static final int WARM_UP_SECONDS = 10;
     private static final int SECONDS = 30;
     private static final long END_TO_END_RECORDS = 10_000;
@@ -55,19 +53,6 @@ public final class Latency {
         target.onMeasured().begin();
         return target.run(
                 SteadyLoad.class, TIMEOUT_SECONDS, target.jvms(), topic, lingerMs, rate, seconds, maxWarmUpSeconds);
-    }
-
-    static Map<String, Double> services(Target target) throws IOException {
-        for (int i = 0; i < ServicesLoad.TOPICS; i++) {
-            target.cluster().createTopic(ServicesLoad.topic(i), ServicesLoad.PARTITIONS);
-        }
-        target.onMeasured().begin();
-        return target.run(
-                ServicesLoad.class,
-                TIMEOUT_SECONDS,
-                target.jvms(),
-                target.seconds(P99_SECONDS, 2),
-                target.seconds(MAX_SERVICES_WARM_UP_SECONDS, 1));
     }
 
     /** What came of a steady rate after a warm-up. */

@@ -24,7 +24,7 @@ public final class SteadyLoad {
     private static final int CURVE_WARM_UP_RATE = 8_000;
 
     /** A cluster sustains a rate if it acknowledges at least this share of it. */
-    static final double SUSTAINED = 0.95;
+    public static final double SUSTAINED = 0.95;
 
     /** The same for a whole measurement, which a backlog at its end would dominate. */
     static final double SUSTAINED_THROUGHOUT = 0.99;

@@ -6,6 +6,8 @@ import io.flotilla.bench.load.clients.PerfTools.Consumed;
 import io.flotilla.bench.load.clients.PerfTools.Produced;
 import io.flotilla.bench.load.clients.PerfTools.Sending;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,12 @@ final class Throughput {
             new Metric("cpu_s_per_gb", "s/GB"),
             new Metric("disk_bytes_per_byte", "per replica"));
 
+    static final List<Metric> CONSUME_METRICS = List.of(
+            new Metric("mb_s", "MB/s"),
+            new Metric("cpu_s_per_gb", "s/GB"),
+            new Metric("from_disk_pct", "%"),
+            new Metric("control_from_disk_pct", "%"));
+
     static final List<Metric> TLS_METRICS = List.of(
             new Metric("mb_s", "MB/s"),
             new Metric("cpu_s_per_gb", "s/GB"),
@@ -44,8 +52,8 @@ final class Throughput {
     private static final long RECORDS = 1_200_000;
     private static final long LEAST_RECORDS = 10_000;
     private static final int PRODUCE_ATTEMPTS = 4;
-    private static final int WARM_UP_READS = 6;
-    private static final int CONTROL_MB = 64;
+    private static final int WARM_UP_READS = 4;
+    private static final Duration CONTROL_PAUSE = Duration.ofMillis(200);
     private static final double BYTES_PER_GB = 1e9;
     private static final double BYTES_PER_MB = 1e6;
 
@@ -115,7 +123,10 @@ final class Throughput {
         return figures;
     }
 
-    /** Warms up on produce_1k's topic, then reads fresh records once, and a control file that is as old as the first of them. */
+    /**
+     * Warms up on produce_1k's topic, then reads fresh records once. Two control files grow beside the records. One is read just before
+     * them and one just after, so that together they have the records' age and take nothing from the consumer.
+     */
     static final class Consuming implements Measurement {
         private int topics;
 
@@ -133,13 +144,17 @@ final class Throughput {
         public Map<String, Double> measure(Target target) throws IOException {
             long records = target.scaled(RECORDS, LEAST_RECORDS);
             String topic = "bench-fresh-" + topics++;
-            target.cluster().createTopic(topic, PARTITIONS);
-            try (ControlFile control = ControlFile.write(target.programs().directory(), target.count(CONTROL_MB, 1))) {
+            target.createBalancedTopic(topic, PARTITIONS);
+            Path directory = target.programs().directory();
+            try (ControlFile early = new ControlFile(directory, 1, CONTROL_PAUSE, records * RECORD_BYTES);
+                    ControlFile late = new ControlFile(directory, 1, CONTROL_PAUSE, records * RECORD_BYTES)) {
                 target.tools().produce(topic, records, asFastAsItGoes(RECORD_BYTES));
-                double evicted = control.readFromDiskPct();
+                early.stopWriting();
+                late.stopWriting();
+                double evicted = early.readFromDiskPct();
                 target.onMeasured().begin();
                 Map<String, Double> figures = target.settled(1, () -> read(target, topic, records));
-                figures.put("control_from_disk_pct", evicted);
+                figures.put("control_from_disk_pct", (evicted + late.readFromDiskPct()) / 2);
                 return figures;
             }
         }

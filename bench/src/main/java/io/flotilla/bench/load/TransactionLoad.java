@@ -1,13 +1,17 @@
 package io.flotilla.bench.load;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.cluster.ClientSettings;
+import io.flotilla.bench.cluster.ResidentLoad;
+import io.flotilla.bench.cluster.ResidentLoad.Request;
 import io.flotilla.bench.load.clients.ConnectionLoad;
+import io.flotilla.bench.load.clients.Jvms;
+import io.flotilla.bench.load.clients.Stopwatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -20,8 +24,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A program whose producers each commit one transaction after another: 10 records of 1 KB over 4 partitions, with the client's
- * default settings. After a warm-up of the same length it measures, and prints one line of JSON.
+ * A {@link ResidentLoad} whose producers each commit one transaction after another: 10 records of 1 KB over 4 partitions, with the client's
+ * default settings.
  *
  * <p>The commit time is that of {@code flush} and {@code commitTransaction} together.
  */
@@ -29,14 +33,15 @@ import org.jspecify.annotations.NullMarked;
 public final class TransactionLoad {
     private static final int RECORDS = 10;
     private static final int RECORD_BYTES = 1024;
+    private static final int WARM_UP_REPETITION_SECONDS = 5;
 
     private TransactionLoad() {}
 
-    /** Runs the load. Arguments: bootstrap servers, topic, producers, seconds to measure. */
+    /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, topic, producers. */
     public static void main(String[] arguments) throws Exception {
-        String topic = arguments[1];
-        int count = Integer.parseInt(arguments[2]);
-        int seconds = Integer.parseInt(arguments[3]);
+        Jvms jvms = Jvms.parse(arguments[1]);
+        String topic = arguments[2];
+        int count = Integer.parseInt(arguments[3]);
         List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(count);
         try {
@@ -45,26 +50,21 @@ public final class TransactionLoad {
                 producers.add(new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
                 producers.get(i).initTransactions();
             }
-            run(threads, producers, topic, seconds);
-            long start = System.nanoTime();
-            List<Long> commits = run(threads, producers, topic, seconds);
-            double elapsedSeconds = (System.nanoTime() - start) / 1e9;
-            long[] sorted = commits.stream().mapToLong(Long::longValue).sorted().toArray();
-            System.out.println(new ObjectMapper()
-                    .writeValueAsString(Map.of(
-                            "commits_s", commits.size() / elapsedSeconds,
-                            "commit_p50_ms", ConnectionLoad.quantile(sorted, 0.5),
-                            "commit_p99_ms", ConnectionLoad.quantile(sorted, 0.99))));
+            ResidentLoad.serve((request, seconds) -> request == Request.MEASURE
+                    ? jvms.settled(1, () -> run(threads, producers, topic, seconds))
+                    : jvms.warmUp(
+                            seconds,
+                            () -> run(threads, producers, topic, Math.min(seconds, WARM_UP_REPETITION_SECONDS))));
         } finally {
             threads.shutdownNow();
             producers.forEach(producer -> producer.close(Duration.ZERO));
         }
     }
 
-    /** Returns the time of each commit, in nanoseconds. */
-    private static List<Long> run(
+    private static Map<String, Double> run(
             ExecutorService threads, List<KafkaProducer<byte[], byte[]>> producers, String topic, int seconds)
             throws InterruptedException, ExecutionException {
+        Stopwatch stopwatch = new Stopwatch();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         List<Callable<List<Long>>> tasks = new ArrayList<>();
         producers.forEach(producer -> tasks.add(() -> commitUntil(producer, topic, deadline)));
@@ -72,12 +72,19 @@ public final class TransactionLoad {
         for (Future<List<Long>> done : threads.invokeAll(tasks)) {
             all.addAll(done.get());
         }
-        return all;
+        double rate = all.size() / stopwatch.seconds();
+        long[] sorted = all.stream().mapToLong(Long::longValue).sorted().toArray();
+        return Map.of(
+                "commits_s", rate,
+                "commit_p50_ms", ConnectionLoad.quantile(sorted, 0.5),
+                "commit_p99_ms", ConnectionLoad.quantile(sorted, 0.99));
     }
 
+    /** Returns the time of each commit, in nanoseconds. */
     @SuppressWarnings("FutureReturnValueIgnored") // A failed send fails the commit.
     private static List<Long> commitUntil(KafkaProducer<byte[], byte[]> producer, String topic, long deadline) {
         byte[] value = new byte[RECORD_BYTES];
+        new Random(1).nextBytes(value);
         List<Long> commits = new ArrayList<>();
         while (System.nanoTime() - deadline < 0) {
             producer.beginTransaction();

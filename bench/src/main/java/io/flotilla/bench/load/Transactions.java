@@ -1,5 +1,6 @@
 package io.flotilla.bench.load;
 
+import io.flotilla.bench.cluster.ResidentLoad.Request;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -7,21 +8,32 @@ import org.jspecify.annotations.NullMarked;
 
 /** How many small transactions producers commit, and how long a commit takes. */
 @NullMarked
-final class Transactions {
+final class Transactions extends ResidentMeasurement {
     static final int PARTITIONS = 4;
 
     static final List<Metric> METRICS = List.of(
             new Metric("commits_s", "1/s"), new Metric("commit_p50_ms", "ms"), new Metric("commit_p99_ms", "ms"));
 
-    private static final int SECONDS = 20;
-    private static final int TIMEOUT_SECONDS = 300;
+    private static final int MAX_WARM_UP_SECONDS = 60;
+    private static final int ROUND_SECONDS = 10;
 
-    private Transactions() {}
+    private final int producers;
 
-    static Map<String, Double> measure(Target target, int producers) throws IOException {
+    Transactions(int producers) {
+        this.producers = producers;
+    }
+
+    @Override
+    public void warmUp(Target target) throws IOException {
         String topic = "bench-transactions-" + producers;
-        target.cluster().createTopic(topic, PARTITIONS);
-        target.onMeasured().begin();
-        return target.run(TransactionLoad.class, TIMEOUT_SECONDS, topic, producers, target.seconds(SECONDS, 2));
+        target.createBalancedTopic(topic, PARTITIONS);
+        start(target, TransactionLoad.class, topic, producers);
+        settle(target, MAX_WARM_UP_SECONDS);
+    }
+
+    @Override
+    public Map<String, Double> measure(Target target) throws IOException {
+        beginRound(target);
+        return ask(Request.MEASURE, target.seconds(ROUND_SECONDS, 1));
     }
 }

@@ -58,7 +58,7 @@ public enum Workload {
     CONSUME_1K(
             "consume_1k",
             "one consumer reads fresh records of 1 KB",
-            List.of(new Metric("mb_s", "MB/s"), new Metric("cpu_s_per_gb", "s/GB")),
+            Throughput.CONSUME_METRICS,
             Throughput.Consuming::new),
     LATENCY_CURVE(
             "latency_curve",
@@ -90,9 +90,10 @@ public enum Workload {
             HighestRate::new),
     SERVICES_50(
             "services_50",
-            "50 producers send 2,000 records/s of 1 KB to 50 consumers in 5 groups; from when a record is due until a consumer has it",
-            List.of(new Metric("p50_ms", "ms"), new Metric("p99_ms", "ms"), new Metric("cpu_s_per_gb", "s/GB")),
-            Latency::services),
+            "50 producers send " + Services.RECORDS_PER_SECOND
+                    + " keyed records/s of 1 KB to 50 consumers in 5 groups, which commit offsets",
+            Services.METRICS,
+            Services::new),
     LAGGING_READERS(
             "lagging_readers",
             "records of 1 KB at half of the rate that goes, alone and while 20 consumers read from the start, 40 MB/s in all",
@@ -107,17 +108,13 @@ public enum Workload {
             "transactions_1",
             "one producer commits transactions of 10 records of 1 KB over 4 partitions, one after another",
             Transactions.METRICS,
-            target -> Transactions.measure(target, 1)),
-    TRANSACTIONS_16(
-            "transactions_16",
-            "the same from 16 producers",
-            Transactions.METRICS,
-            target -> Transactions.measure(target, 16)),
+            () -> new Transactions(1)),
+    TRANSACTIONS_16("transactions_16", "the same from 16 producers", Transactions.METRICS, () -> new Transactions(16)),
     SHARE_8(
             "share_8",
             "8 share consumers drain records of 1 KB from 2 partitions",
-            Groups.SHARE_METRICS,
-            Groups::share),
+            QueueDrain.METRICS,
+            QueueDrain::new),
     QUOTA(
             "quota",
             "a producer sends as fast as its quota of 5 MB/s allows, beside one with 500 records/s",
@@ -154,9 +151,14 @@ public enum Workload {
             Failover::new),
     VOLUME_16K(
             "volume_16k",
-            "batches of 16 KB to 30 partitions on volumes of 10 MB/s",
+            "batches of 16 KB to 30 partitions on volumes of 10 MB/s and 1,000 IOPS",
             BandwidthShare.METRICS,
             BandwidthShare.VOLUME),
+    VOLUME_2K(
+            "volume_2k",
+            "batches of 2 KB to 600 partitions on volumes of 12.5 MB/s and 300 IOPS",
+            BandwidthShare.METRICS,
+            BandwidthShare.FEW_IOPS),
     LONG_LINE(
             "long_line", "one partition over lines of 25 MB/s and 400 ms", BandwidthShare.METRICS, BandwidthShare.LINE),
     ROUND_TRIPS(
@@ -254,8 +256,9 @@ public enum Workload {
 
     public Cluster cluster() {
         return switch (this) {
-            case STEADY_6K, CONSUME_1K, HIGHEST_RATE, FAILOVER -> Cluster.WARM;
-            case VOLUME_16K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
+            case STEADY_6K, CONSUME_1K, HIGHEST_RATE, SERVICES_50, TRANSACTIONS_1, TRANSACTIONS_16, SHARE_8, FAILOVER ->
+                Cluster.WARM;
+            case VOLUME_16K, VOLUME_2K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
             case TLS_1K -> Cluster.SECURED;
             case PARTITIONS_10K, TOPICS_3K, TOPICS_SERIES, TOPICS_30K, PARTITIONS_50K -> Cluster.EMPTY;
             case PARTITIONS_100K -> Cluster.LARGE;
@@ -290,10 +293,10 @@ public enum Workload {
             case LATENCY_FRACTIONS -> 30 * Math.min(1, 2 * scale);
             case PRODUCE_1K -> 18 * scale;
             case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K -> 6 * scale;
-            case SHARE_8 -> 3 * scale;
+            case SHARE_8 -> 8 * scale;
             case LAGGING_READERS -> 35 * Math.min(1, 2 * scale);
             case LATENCY_CURVE -> 15 * Math.min(1, 2 * scale);
-            case TRANSACTIONS_16 -> 4 * Math.min(1, 2 * scale);
+            case TRANSACTIONS_16, VOLUME_2K -> 4 * Math.min(1, 2 * scale);
             default -> 0;
         };
     }
@@ -312,7 +315,8 @@ public enum Workload {
     public Duration bound(double scale) {
         int minutes =
                 switch (this) {
-                    case IDLE_1000, FAILOVER, CONSUME_1K, SPREAD_300, TOPICS_SERIES -> 6;
+                    case TRANSACTIONS_1, TRANSACTIONS_16, SHARE_8, VOLUME_2K -> 4;
+                    case SERVICES_50, IDLE_1000, FAILOVER, CONSUME_1K, SPREAD_300, TOPICS_SERIES -> 6;
                     case LATENCY_FRACTIONS, PARTITIONS_50K, PARTITIONS_100K -> 20;
                     case TOPICS_30K -> 60;
                     default -> 10;

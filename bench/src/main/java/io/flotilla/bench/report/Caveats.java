@@ -2,13 +2,16 @@ package io.flotilla.bench.report;
 
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Latency;
+import io.flotilla.bench.load.SteadyLoad;
 import io.flotilla.bench.load.clients.Jvms;
+import io.flotilla.bench.load.clients.ServicesLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Marks CPU and latency figures that are not known to come from settled JVMs, and each p99 of less than a minute in all. */
+/** Marks CPU and latency figures of unsettled JVMs or of a system that fell behind, and each p99 of less than a minute in all. */
 @NullMarked
 final class Caveats {
     private static final Pattern CPU_OR_LATENCY = Pattern.compile("cpu_|p50|p99|avg_ms");
@@ -32,6 +35,9 @@ final class Caveats {
             return " [unchecked]";
         }
         List<String> marks = new ArrayList<>();
+        if (fellBehind(comparison, system, workload, suffix)) {
+            marks.add("behind");
+        }
         if (Spread.of(compiling).max() > Jvms.SETTLED_PCT) {
             marks.add("unsettled");
         }
@@ -40,5 +46,12 @@ final class Caveats {
             marks.add("under a minute");
         }
         return marks.isEmpty() ? "" : " " + marks;
+    }
+
+    /** Whether a system did not keep up with a paced load in some round. */
+    static boolean fellBehind(Comparison comparison, SystemUnderTest system, String workload, String suffix) {
+        return Stream.of("acknowledged_share", ServicesLoad.TIMELY_SHARE)
+                .flatMap(key -> comparison.figures(system.option(), workload, key + suffix).stream())
+                .anyMatch(share -> share < SteadyLoad.SUSTAINED);
     }
 }

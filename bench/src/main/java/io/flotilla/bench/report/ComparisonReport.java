@@ -4,12 +4,14 @@ import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Control;
 import io.flotilla.bench.load.Metric;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.bench.report.Comparison.Run;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +49,8 @@ public final class ComparisonReport {
     }
 
     /**
-     * Rewrites a part of a page, with the chart and the raw figures beside it. For {@link #MAIN_PART} it also rewrites the page's part
-     * {@code sizing} and the part {@code performance} of the README two directories above, where they exist.
+     * Rewrites a part of a page, with the chart and the raw figures beside it. For {@link #MAIN_PART} it also rewrites the part
+     * {@code sizing} of the production guide and the part {@code performance} of the README two directories above, where they exist.
      */
     public void write(Path page, String part) throws IOException {
         Path directory = Files.createDirectories(page.resolveSibling("benchmarks"));
@@ -58,7 +60,10 @@ public final class ComparisonReport {
         }
         DocPage.put(page, part, results(part));
         if (part.equals(MAIN_PART)) {
-            DocPage.replace(page, "sizing", SizingModel.markdown(comparison));
+            Path guide = page.toAbsolutePath()
+                    .resolveSibling("../operate/production.md")
+                    .normalize();
+            DocPage.replace(guide, "sizing", SizingModel.markdown(comparison));
             Path readme =
                     page.toAbsolutePath().resolveSibling("../../README.md").normalize();
             DocPage.replace(readme, "performance", Headlines.markdown(comparison));
@@ -83,25 +88,29 @@ public final class ComparisonReport {
         return tables;
     }
 
-    /** What the control saw in each round; empty for figures that were saved without it. */
+    /** What disturbed each workload; empty for figures that were saved without the control. */
     private Optional<Rows> control() {
+        List<Metric> metrics = new ArrayList<>(Control.METRICS);
+        metrics.add(new Metric(Jvms.COMPILER_SHARE, "compiling, % of brokers' CPU"));
         List<List<String>> rows = new ArrayList<>();
         for (Workload workload : Workload.values()) {
-            for (SystemUnderTest system : systems) {
-                List<String> row = new ArrayList<>(List.of(workload.option(), system.option()));
-                for (Metric metric : Control.METRICS) {
-                    row.add(comparison.figures(system.option(), workload.option(), metric.key()).stream()
-                            .map(figure -> Long.toString(Math.round(figure)))
-                            .collect(Collectors.joining(", ")));
-                }
-                if (!row.contains("")) {
-                    rows.add(row);
-                }
+            if (!worstRounds(workload, Control.CPU_STALL).isEmpty()) {
+                List<String> row = new ArrayList<>(List.of(workload.option()));
+                metrics.forEach(metric -> row.add(worstRounds(workload, metric)));
+                rows.add(row);
             }
         }
-        List<String> headings = new ArrayList<>(List.of("control during", "system"));
-        Control.METRICS.forEach(metric -> headings.add(metric.unit()));
+        List<String> headings = new ArrayList<>(List.of("worst round of"));
+        metrics.forEach(metric -> headings.add(metric.unit()));
         return rows.isEmpty() ? Optional.empty() : Optional.of(new Rows(headings, rows));
+    }
+
+    private String worstRounds(Workload workload, Metric metric) {
+        return systems.stream()
+                .map(system -> comparison.figures(system.option(), workload.option(), metric.key()))
+                .filter(rounds -> !rounds.isEmpty())
+                .map(rounds -> Long.toString(Math.round(Collections.max(rounds))))
+                .collect(Collectors.joining("/"));
     }
 
     private boolean ran(SystemUnderTest system, Workload workload) {
@@ -142,7 +151,8 @@ public final class ComparisonReport {
             page.append("\n![Latency against offered load](benchmarks/%s.svg)\n".formatted(part));
         }
         tables().forEach(table -> page.append('\n').append(table.markdown()));
-        control().ifPresent(table -> page.append("\nThe machine's own stalls, round by round:\n\n")
+        control().ifPresent(table -> page.append(
+                        "\nWhat disturbed the measurements, with the systems in the same order:\n\n")
                 .append(table.markdown()));
         if (!setting("resumed").isEmpty()) {
             page.append("\nThe run was resumed for %s.\n".formatted(setting("resumed")));

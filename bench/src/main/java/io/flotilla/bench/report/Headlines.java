@@ -7,9 +7,10 @@ import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Workload;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalDouble;
 import org.jspecify.annotations.NullMarked;
 
-/** The README's table: the rows of a comparison that both Flotilla and Kafka have. */
+/** The README's table: the rows of a comparison with Kafka that pass the rules of {@link Reliability}. */
 @NullMarked
 final class Headlines {
     private final Comparison comparison;
@@ -22,37 +23,41 @@ final class Headlines {
     static String markdown(Comparison comparison) {
         List<List<String>> rows = new Headlines(comparison).rows();
         if (rows.isEmpty()) {
-            return "The last run measured none of the headline figures on both Flotilla and Kafka.";
+            return "The last run measured none of the headline figures reliably on both Flotilla and Kafka.";
         }
         String kafka = ("Kafka " + comparison.settings().getOrDefault("kafka", "")).strip();
-        String rounds = comparison.settings().getOrDefault("rounds", "1");
-        String method = rounds.equals("1")
-                ? "from one round"
-                : "medians of " + rounds + " alternating rounds, with their range";
-        return "Three brokers and the load share one machine (%s). Records have 1 KB. Flotilla syncs every record; %s by default does not. Figures are %s.\n\n"
-                        .formatted(comparison.machine().cpu(), kafka, method)
+        return "Three brokers and the load share one machine (%s). Records have 1 KB. Flotilla syncs every record; %s by default does not. Figures are medians of alternating rounds, with their range.\n\n"
+                        .formatted(comparison.machine().cpu(), kafka)
                 + new Rows(List.of("", "Flotilla", "Kafka"), rows).markdown();
     }
 
     private List<List<String>> rows() {
-        add("Highest rate from kcat", Workload.HIGHEST_RATE, "mb_s", "MB/s");
+        add("Highest rate from kcat" + diskRate(), Workload.HIGHEST_RATE, "mb_s", "MB/s");
+        add("One consumer's rate", Workload.CONSUME_1K, "mb_s", "MB/s");
+        add("Transactions of 16 producers", Workload.TRANSACTIONS_16, "commits_s", "commits/s");
+        add("A queue with 8 consumers", Workload.SHARE_8, "records_s", "records/s");
+        add("Brokers' CPU for 100 small clients", Workload.SERVICES_50, "cpu_s_per_gb", "s/GB");
+        add("Brokers' CPU at 6,000 records/s", Workload.STEADY_6K, "cpu_s_per_gb", "s/GB");
         add("p99 latency at 6,000 records/s", Workload.STEADY_6K, "p99_ms", "ms");
-        add("Brokers' CPU at that rate", Workload.STEADY_6K, "cpu_s_per_gb", "s/GB");
-        add("Memory per broker at that rate", Workload.STEADY_6K, "rss_mb_per_broker", "MiB");
-        add("Disk writes per replica at that rate", Workload.STEADY_6K, "disk_bytes_per_byte", "bytes per byte");
+        add("Memory per broker at 6,000 records/s", Workload.STEADY_6K, "rss_mb_per_broker", "MiB");
+        add("Disk writes per replica at 6,000 records/s", Workload.STEADY_6K, "disk_bytes_per_byte", "bytes per byte");
         add("Longest gap in acknowledgements after `kill -9`", Workload.FAILOVER, "gap_ms_max", "ms");
         return rows;
     }
 
+    private String diskRate() {
+        OptionalDouble rate = comparison.median(FLOTILLA, Workload.HIGHEST_RATE, "control_disk_mb_s");
+        return rate.isEmpty() ? "" : " (the disk alone syncs three copies at " + Numbers.text(rate.getAsDouble()) + ")";
+    }
+
     private void add(String label, Workload workload, String key, String unit) {
-        List<String> row = new ArrayList<>(List.of(label + ", " + unit));
-        for (SystemUnderTest system : List.of(FLOTILLA, KAFKA)) {
-            List<Double> figures = comparison.figures(system.option(), workload.option(), key);
-            if (figures.isEmpty()) {
-                return;
-            }
-            row.add(Spread.of(figures).text() + Caveats.of(comparison, system, workload.option(), key));
+        if (new Reliability(comparison, workload, key).holds()) {
+            rows.add(List.of(label + ", " + unit, cell(FLOTILLA, workload, key), cell(KAFKA, workload, key)));
         }
-        rows.add(row);
+    }
+
+    private String cell(SystemUnderTest system, Workload workload, String key) {
+        return Spread.of(comparison.figures(system.option(), workload.option(), key))
+                .text();
     }
 }

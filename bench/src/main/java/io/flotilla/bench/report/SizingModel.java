@@ -50,7 +50,7 @@ final class SizingModel {
         }
 
         List<String> row(String label) {
-            return List.of(label, rate(disk()), rate(NETWORK), rate(cpu()));
+            return List.of(label, Numbers.text(diskBytesPerByte), rate(disk()), rate(NETWORK), rate(cpu()));
         }
     }
 
@@ -63,7 +63,7 @@ final class SizingModel {
             return "The last run lacks " + String.join(", ", missing) + ", so it gives no model.";
         }
         Rows broker = new Rows(
-                List.of("", "Disk", "Network", "CPU"),
+                List.of("", "Disk bytes per byte", "Disk", "Network", "CPU"),
                 List.of(small.row("Default batches"), large.row("Large batches")));
         List<List<String>> clusters = Stream.of(3, 30, 100)
                 .map(brokers -> List.of(

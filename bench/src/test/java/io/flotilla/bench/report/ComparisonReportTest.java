@@ -12,17 +12,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes reports into copies of the project's README and benchmarks page. */
+/** Writes reports into copies of the project's README, production guide and benchmarks page. */
 class ComparisonReportTest {
     private static final Machine MACHINE =
             new Machine("CPU, 2 cores", 1024, "ext4", "Linux", "Java", 0, "today", "abc");
 
     private Path readme = Path.of("");
+    private Path guide = Path.of("");
     private Path page = Path.of("");
 
     @BeforeEach
     void copyDocs(@TempDir Path home) throws IOException {
         readme = Files.copy(Path.of("../README.md"), home.resolve("README.md"));
+        Path operate = Files.createDirectories(home.resolve("docs/operate"));
+        guide = Files.copy(Path.of("../docs/operate/production.md"), operate.resolve("production.md"));
         Path internals = Files.createDirectories(home.resolve("docs/internals"));
         page = Files.copy(Path.of("../docs/internals/benchmarks.md"), internals.resolve("benchmarks.md"));
     }
@@ -63,25 +66,27 @@ class ComparisonReportTest {
     void mediansWithTheirRangeReplaceTheReadmesTable() throws IOException {
         write(
                 "comparison",
-                steady("kafka", 10, 5, 60),
+                steady("kafka", 10, 5, 20),
+                steady("kafka", 10, 5, 20),
+                steady("kafka", 10, 5, 20),
                 steady("flotilla", 3, 1, 30),
-                steady("flotilla", 90, 1, 30),
+                steady("flotilla", 4, 1, 30),
                 steady("flotilla", 2, 1, 30));
 
         assertThat(page)
                 .content()
-                .contains("| steady_6k | p99_ms | ms | 3 (2 to 90) | 10 | 0.30x |", "## Known weaknesses");
+                .contains("| steady_6k | p99_ms | ms | 3 (2 to 4) | 10 | 0.30x |", "## Known weaknesses");
         assertThat(readme)
                 .content()
-                .contains("| p99 latency at 6,000 records/s, ms | 3 (2 to 90) | 10 |", "Kafka 9.9.9", "## Limits")
+                .contains("| p99 latency at 6,000 records/s, ms | 3 (2 to 4) | 10 |", "Kafka 9.9.9", "## Limits")
                 .doesNotContain("Highest rate from kcat");
     }
 
     @Test
-    void theControlIsShownRoundByRound() throws IOException {
+    void theControlShowsTheWorstRound() throws IOException {
         write("comparison", stalled(4), stalled(250));
 
-        assertThat(page).content().contains("| failover | kafka | 1, 1 | 4, 250 | 2, 2 | 3, 3 |");
+        assertThat(page).content().contains("| failover | 1 | 250 | 2 | 3 |");
     }
 
     private static Run stalled(double diskMs) {
@@ -108,11 +113,23 @@ class ComparisonReportTest {
     }
 
     @Test
-    void unsettledAndShortFiguresAreMarkedEverywhere() throws IOException {
+    void unsettledAndShortFiguresAreMarked() throws IOException {
         write("comparison", steady("kafka", 10, 5.1, 60), steady("flotilla", 3, 1, 30));
 
         assertThat(page).content().contains("| 3 [under a minute] | 10 [unsettled] |", "| 30 | 100 [unsettled] |");
-        assertThat(readme).content().contains("| 3 [under a minute] | 10 [unsettled] |");
+        assertThat(readme).content().contains("none of the headline figures");
+    }
+
+    @Test
+    void aSystemThatFellBehindIsMarked() throws IOException {
+        write(
+                "comparison",
+                run(
+                        "kafka",
+                        "services_50",
+                        Map.of("p50_ms", 900.0, "timely_share", 0.6, "compiling_pct", 1.0, "measured_s", 60.0)));
+
+        assertThat(page).content().contains("| 900 [behind] |");
     }
 
     @Test
@@ -156,8 +173,8 @@ class ComparisonReportTest {
         assertThat(page)
                 .content()
                 .contains("was interrupted after 7 minutes", "Failed: kafka partitions_10k: no leaders")
-                .contains("| serving_s | s | 8 | - | 20 | - | 0.40x |")
-                .contains("lacks `cpu_s_per_gb` of `consume_1k`");
+                .contains("| serving_s | s | 8 | - | 20 | - | 0.40x |");
+        assertThat(guide).content().contains("lacks `cpu_s_per_gb` of `consume_1k`");
     }
 
     @Test
@@ -169,10 +186,10 @@ class ComparisonReportTest {
                 run("flotilla", "consume_1k", Map.of("cpu_s_per_gb", 1.0)),
                 run("flotilla", "partitions_10k", Map.of("heap_kb_per_replica", 10.0)));
 
-        assertThat(page)
+        assertThat(guide)
                 .content()
-                .contains("| Default batches | 62 MB/s | 188 MB/s | 50 MB/s |")
-                .contains("| Large batches | 80 MB/s | 188 MB/s | 400 MB/s |")
+                .contains("| Default batches | 1.61 | 62 MB/s | 188 MB/s | 50 MB/s |")
+                .contains("| Large batches | 1.25 | 80 MB/s | 188 MB/s | 400 MB/s |")
                 .contains("| 30 | 1.5 GB/s | 2.4 GB/s | 1,000,000 | 145 |", "take 1.02 GB of heap");
     }
 

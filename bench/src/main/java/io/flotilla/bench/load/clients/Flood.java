@@ -10,7 +10,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A producer with acks=all that keeps its requests in flight, each with one batch of one record. Not thread-safe. */
+/** A producer with acks=all that keeps its requests in flight, with one record in each batch. Not thread-safe. */
 @NullMarked
 public final class Flood implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 384;
@@ -22,20 +22,28 @@ public final class Flood implements AutoCloseable {
     private final AtomicLong acknowledgedBytes = new AtomicLong();
     private volatile @Nullable Exception failure;
 
-    public Flood(String bootstrap, String topic, int partitions, int recordBytes, int requestsPerBroker) {
-        int batchBytes = recordBytes + MAX_HEADER_BYTES;
+    /** A request has room for at least {@code batchesPerRequest}. */
+    public record Shape(int partitions, int recordBytes, int batchesPerRequest, int requestsPerBroker) {}
+
+    public Flood(String bootstrap, String topic, Shape shape) {
+        int batchBytes = shape.recordBytes() + MAX_HEADER_BYTES;
         Map<String, Object> settings = Map.of(
-                "batch.size", batchBytes,
-                "max.request.size", batchBytes,
-                "buffer.memory", (long) batchBytes * partitions * (requestsPerBroker + 2),
-                "max.in.flight.requests.per.connection", requestsPerBroker,
+                "batch.size",
+                batchBytes,
+                "max.request.size",
+                batchBytes * shape.batchesPerRequest(),
+                "buffer.memory",
+                (long) batchBytes * shape.partitions() * (shape.requestsPerBroker() + 2),
+                "max.in.flight.requests.per.connection",
+                shape.requestsPerBroker(),
                 // Idempotence allows only five requests.
-                "enable.idempotence", false);
+                "enable.idempotence",
+                false);
         this.producer = new KafkaProducer<>(
                 ClientSettings.of(bootstrap, settings), new ByteArraySerializer(), new ByteArraySerializer());
         this.topic = topic;
-        this.partitions = partitions;
-        this.value = new byte[recordBytes];
+        this.partitions = shape.partitions();
+        this.value = new byte[shape.recordBytes()];
     }
 
     /**

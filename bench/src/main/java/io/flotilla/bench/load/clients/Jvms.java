@@ -15,6 +15,9 @@ public record Jvms(List<Long> brokers) {
     /** The figure with the CPU of all JIT compilers together during a measurement, in per cent of a core. */
     public static final String COMPILING = "compiling_pct";
 
+    /** The figure with the share of the brokers' CPU that their own compilers took, in per cent. */
+    public static final String COMPILER_SHARE = "compiler_share_pct";
+
     /** The figure with the length of a measurement. */
     public static final String SECONDS = "measured_s";
 
@@ -68,17 +71,22 @@ public record Jvms(List<Long> brokers) {
     /**
      * Repeats a measurement until the JVMs were settled during it, at most so many times.
      *
-     * @return the figures of the last one, with {@link #COMPILING} and {@link #SECONDS}
+     * @return the figures of the last one, with {@link #COMPILING}, {@link #COMPILER_SHARE} and {@link #SECONDS}
      */
     public <E extends Exception> Map<String, Double> settled(int attempts, Window<E> window) throws E {
         for (int attempt = 1; ; attempt++) {
             double before = compilerSeconds();
+            double cpuBefore = cpuSeconds();
+            double brokersBefore = brokersCompilerSeconds();
             Stopwatch stopwatch = new Stopwatch();
             Map<String, Double> figures = new LinkedHashMap<>(window.measure());
             double compiling = compilingPctSince(before, stopwatch);
             if (compiling <= SETTLED_PCT || attempt >= attempts) {
                 figures.put(COMPILING, compiling);
                 figures.put(SECONDS, stopwatch.seconds());
+                double cpu = cpuSeconds() - cpuBefore;
+                double compiled = Math.max(0, brokersCompilerSeconds() - brokersBefore);
+                figures.put(COMPILER_SHARE, cpu > 0 ? 100 * compiled / cpu : 0);
                 return figures;
             }
         }
@@ -90,10 +98,10 @@ public record Jvms(List<Long> brokers) {
 
     private double compilerSeconds() {
         long self = ProcessHandle.current().pid();
-        return ProcessFigures.compilerSeconds(self)
-                + brokers.stream()
-                        .filter(pid -> pid != self)
-                        .mapToDouble(ProcessFigures::compilerSeconds)
-                        .sum();
+        return brokersCompilerSeconds() + (brokers.contains(self) ? 0 : ProcessFigures.compilerSeconds(self));
+    }
+
+    private double brokersCompilerSeconds() {
+        return brokers.stream().mapToDouble(ProcessFigures::compilerSeconds).sum();
     }
 }

@@ -1,14 +1,18 @@
 package io.flotilla.bench.load.clients;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.cluster.ClientSettings;
+import io.flotilla.bench.cluster.ProcessFigures;
+import io.flotilla.bench.cluster.ResidentLoad;
+import io.flotilla.bench.cluster.ResidentLoad.Request;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +28,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A program that acts like several small services: each topic has its own producers and one consumer group, all with default settings.
- * It times each record from when it was due until a consumer has it, and prints one line of JSON.
+ * A {@link ResidentLoad} that acts like several small services: each topic has its own producers and one consumer group, all with default settings.
+ * So consumers commit their offsets every 5 s. It times each keyed record from when it was due until a consumer has it.
  */
 @NullMarked
 public final class ServicesLoad {
@@ -34,7 +38,9 @@ public final class ServicesLoad {
     /** Also the number of producers and of consumers of each topic. */
     public static final int PARTITIONS = 10;
 
-    private static final int RECORDS_PER_SECOND = 2_000;
+    /** The figure with the share of records that a consumer had within a second. */
+    public static final String TIMELY_SHARE = "timely_share";
+
     private static final int RECORD_BYTES = 1024;
     private static final int WARM_UP_REPETITION_SECONDS = 5;
     private static final int TIMEOUT_SECONDS = 120;
@@ -45,28 +51,59 @@ public final class ServicesLoad {
     /** Consumers that own exactly one partition. */
     private final AtomicInteger balanced = new AtomicInteger();
 
-    private ServicesLoad() {}
+    private final Random random = new Random(1);
+    private final byte[] payload = new byte[RECORD_BYTES];
+    private final Jvms jvms;
+    private final int recordsPerSecond;
+
+    /** Resting consumers stay in their groups, but do not fetch. */
+    private volatile boolean resting;
+
+    private ServicesLoad(Jvms jvms, int recordsPerSecond) {
+        this.jvms = jvms;
+        this.recordsPerSecond = recordsPerSecond;
+        random.nextBytes(payload);
+    }
 
     public static String topic(int number) {
         return "bench-service-" + number;
     }
 
-    /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, seconds, most seconds of warm-up. */
+    /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, records per second. */
     public static void main(String[] arguments) throws Exception {
-        Jvms jvms = Jvms.parse(arguments[1]);
-        ServicesLoad load = new ServicesLoad();
+        ServicesLoad load = new ServicesLoad(Jvms.parse(arguments[1]), Integer.parseInt(arguments[2]));
         load.connect(arguments[0]);
-        Map<String, Double> figures = new LinkedHashMap<>(
-                jvms.warmUp(Integer.parseInt(arguments[3]), () -> load.exchange(WARM_UP_REPETITION_SECONDS)));
-        figures.putAll(jvms.settled(1, () -> {
-            double cpuBefore = jvms.cpuSeconds();
-            long[] nanos = load.exchange(Integer.parseInt(arguments[2]));
-            return Map.of(
-                    "cpu_s_per_gb", (jvms.cpuSeconds() - cpuBefore) * 1e9 / nanos.length / RECORD_BYTES,
-                    "p50_ms", ConnectionLoad.quantile(nanos, 0.5),
-                    "p99_ms", ConnectionLoad.quantile(nanos, 0.99));
-        }));
-        System.out.println(new ObjectMapper().writeValueAsString(figures));
+        ResidentLoad.serve(load::answer);
+    }
+
+    private Map<String, Double> answer(Request request, int seconds) throws Exception {
+        resting = request == Request.REST;
+        return switch (request) {
+            case WARM_UP -> jvms.warmUp(seconds, () -> exchange(Math.min(seconds, WARM_UP_REPETITION_SECONDS)));
+            case MEASURE -> jvms.settled(1, () -> measure(seconds));
+            case REST -> Map.of();
+        };
+    }
+
+    private Map<String, Double> measure(int seconds) throws TimeoutException, InterruptedException {
+        long self = ProcessHandle.current().pid();
+        double brokersBefore = jvms.cpuSeconds();
+        double clientsBefore = ProcessFigures.cpuSeconds(self);
+        Stopwatch stopwatch = new Stopwatch();
+        long[] nanos = exchange(seconds);
+        double brokers = jvms.cpuSeconds() - brokersBefore;
+        double clients = ProcessFigures.cpuSeconds(self) - clientsBefore;
+        long timely = Arrays.stream(nanos)
+                .filter(latency -> latency <= TimeUnit.SECONDS.toNanos(1))
+                .count();
+        Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put("records_s", (double) recordsPerSecond);
+        figures.put("p50_ms", ConnectionLoad.quantile(nanos, 0.5));
+        figures.put("p99_ms", ConnectionLoad.quantile(nanos, 0.99));
+        figures.put("cpu_s_per_gb", brokers * 1e9 / nanos.length / RECORD_BYTES);
+        figures.put("busy_cores", (brokers + clients) / stopwatch.seconds());
+        figures.put(TIMELY_SHARE, (double) timely / nanos.length);
+        return figures;
     }
 
     /** Starts all clients and waits until the groups are balanced. They run until the program ends. */
@@ -95,6 +132,11 @@ public final class ServicesLoad {
             consumer.subscribe(List.of(topic));
             int counted = 0;
             while (true) {
+                if (resting) {
+                    consumer.pause(consumer.assignment());
+                } else {
+                    consumer.resume(consumer.paused());
+                }
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(500))) {
                     latencies.add(
                             System.nanoTime() - ByteBuffer.wrap(record.value()).getLong());
@@ -108,16 +150,18 @@ public final class ServicesLoad {
 
     /** Sends from each producer in turn, and returns the sorted latencies in nanoseconds once consumers have every record. */
     private long[] exchange(int seconds) throws TimeoutException, InterruptedException {
-        int records = RECORDS_PER_SECOND * seconds;
+        int records = recordsPerSecond * seconds;
         long start = System.nanoTime();
         for (int i = 0; i < records; i++) {
-            long due = start + i * 1_000_000_000L / RECORDS_PER_SECOND;
+            long due = start + i * 1_000_000_000L / recordsPerSecond;
             while (System.nanoTime() - due < 0) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            byte[] value = ByteBuffer.allocate(RECORD_BYTES).putLong(due).array();
+            byte[] key =
+                    ByteBuffer.allocate(Long.BYTES).putLong(random.nextLong()).array();
+            byte[] value = ByteBuffer.wrap(payload.clone()).putLong(due).array();
             // A lost record shows below, when no consumer receives it.
-            var unused = producers.get(i % producers.size()).send(new ProducerRecord<>(topic(i % TOPICS), value));
+            var unused = producers.get(i % producers.size()).send(new ProducerRecord<>(topic(i % TOPICS), key, value));
         }
         List<Long> received = new ArrayList<>();
         while (received.size() < records) {
