@@ -131,10 +131,14 @@ public final class Dispatcher {
             // Any error code would mislead. Clients treat this like a broker that does not listen yet.
             return CompletableFuture.completedFuture(new Reply.Close("this broker has not loaded the ACLs yet"));
         }
-        CompletableFuture<Reply> reply = route.onController(request)
-                ? forwarder.forward(route, context, request, body)
-                : route.handle(context, request).thenApply(Reply::of);
-        return reply.exceptionally(thrown -> failure(route, context, request, thrown));
+        if (route.onController(request)) {
+            return forwarder
+                    .forward(route, context, request, body)
+                    .exceptionally(thrown -> failure(route, context, request, thrown));
+        }
+        return route.handle(context, request)
+                .handle((response, thrown) ->
+                        thrown == null ? Reply.of(response) : failure(route, context, request, thrown));
     }
 
     /** Closes the connection if the request has no response that could carry the error. */

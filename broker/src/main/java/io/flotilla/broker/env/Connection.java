@@ -26,8 +26,8 @@ public interface Connection {
     String remoteAddress();
 
     /**
-     * Queues a frame; ownership of the buffer passes. Frames sent within one turn of the loop go out in one flush. After
-     * close the frame is released and nothing happens.
+     * Queues a frame; ownership of the buffer passes, also of the bytes before its reader index.
+     * Frames sent within one turn of the loop go out in one flush. After close the frame is released and nothing happens.
      */
     void send(ByteBuf frame);
 

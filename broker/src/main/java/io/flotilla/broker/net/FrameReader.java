@@ -31,10 +31,14 @@ final class FrameReader {
     /** Most room for a frame whose length is not known; one that takes more moves out of its first read, which is short. */
     static final int MOST_LIKELY_BYTES = 256 << 10;
 
-    /** A slice keeps its whole buffer alive; a frame smaller than this fraction of the buffer is copied out instead. */
+    /** A slice keeps its whole buffer alive; a frame smaller than this fraction of a grown buffer is copied out instead. */
     private static final int SLICE_FRACTION = 8;
 
+    /** Short reads in a row before the buffers shrink. Where sizes alternate, each large frame would otherwise take two reads. */
+    static final int SHRINK_AFTER_READS = 16;
+
     private int maxFrameBytes;
+    private int shortReads;
     private int readBytes = MIN_READ_BYTES;
     /** What a frame takes that is about as large as the last one; 0 if that was none for which {@link #readBytes} is too little. */
     private int likelyBytes;
@@ -107,9 +111,11 @@ final class FrameReader {
 
     /** What a read of so many bytes, with room for so many, says about how large the next buffer should be. */
     void adapt(int attempted, int actual) {
+        shortReads = actual < readBytes / 4 ? shortReads + 1 : 0;
         if (actual == attempted && attempted >= readBytes) {
             readBytes = Math.min(readBytes * 4, MAX_READ_BYTES);
-        } else if (actual < readBytes / 4) {
+        } else if (shortReads == SHRINK_AFTER_READS) {
+            shortReads = 0;
             readBytes = Math.max(readBytes / 2, MIN_READ_BYTES);
         }
     }
@@ -119,7 +125,7 @@ final class FrameReader {
         return readBytes;
     }
 
-    /** Takes over a buffer from {@link #nextBuffer} to which bytes were appended, also when there is no memory to keep them. */
+    /** Takes over a buffer with the next bytes, usually from {@link #nextBuffer}, also when there is no memory to keep them. */
     void received(ByteBufAllocator allocator, ByteBuf buffer) {
         if (buffer == rest) {
             buffer.release();
@@ -204,7 +210,7 @@ final class FrameReader {
     }
 
     private ByteBuf cut(ByteBufAllocator allocator, int length) {
-        if (length < rest.capacity() / SLICE_FRACTION) {
+        if (rest.capacity() > MIN_READ_BYTES && length < rest.capacity() / SLICE_FRACTION) {
             return allocator.ioBuffer(length, length).writeBytes(rest, length);
         }
         if (rest.readableBytes() == length) {

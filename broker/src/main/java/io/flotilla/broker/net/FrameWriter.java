@@ -1,6 +1,7 @@
 package io.flotilla.broker.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +30,11 @@ final class FrameWriter {
 
     /** Takes over the frame, and does not flush. Returns false if it dropped the frame for lack of memory. */
     boolean write(ByteBuf frame) {
+        if (hasHeadroom(frame)) {
+            int start = frame.readerIndex() - FrameReader.LENGTH_BYTES;
+            channel.write(frame.setInt(start, frame.readableBytes()).readerIndex(start), channel.voidPromise());
+            return true;
+        }
         ByteBuf length;
         try {
             length = channel.alloc().ioBuffer(FrameReader.LENGTH_BYTES, FrameReader.LENGTH_BYTES);
@@ -43,6 +49,16 @@ final class FrameWriter {
             channel.write(frame, channel.voidPromise());
         }
         return true;
+    }
+
+    /** Whether the length fits before the frame, in memory that no other buffer shares. That saves a buffer, and with TLS a copy. */
+    private static boolean hasHeadroom(ByteBuf frame) {
+        return frame.readerIndex() >= FrameReader.LENGTH_BYTES
+                && frame.refCnt() == 1
+                && frame.unwrap() == null
+                && !(frame instanceof CompositeByteBuf)
+                && frame.isDirect()
+                && !frame.isReadOnly();
     }
 
     /** Counts a message in full until all of it has left. Any thread. */

@@ -241,10 +241,21 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         deliver(flow);
     }
 
-    /** Reads some bytes from a buffer that the frame reader did not provide. */
-    void receiveCopy(ByteBuf bytes) {
-        reader.receiveCopy(channel.alloc(), bytes);
-        deliver(flow);
+    /** Takes over a buffer that the frame reader did not provide. Copies it only if it continues a frame. */
+    void receive(ByteBuf bytes) {
+        if (!closing && reader.heldBytes() == 0) {
+            reader.received(channel.alloc(), bytes);
+            deliver(flow);
+            return;
+        }
+        try {
+            while (bytes.isReadable() && !closing) {
+                reader.receiveCopy(channel.alloc(), bytes);
+                deliver(flow);
+            }
+        } finally {
+            bytes.release();
+        }
     }
 
     @Override
@@ -395,8 +406,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         flushScheduled = false;
         if (writer.unsentBytes() > 0) {
             idle.active();
+            // Not after every read: TLS takes a buffer and calls its engine even to flush nothing.
+            channel.flush();
         }
-        channel.flush();
         long unsent = writer.unsentBytes();
         idle.flushed(unsent);
         guard.flushed(unsent);

@@ -127,7 +127,12 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
 
     @Override
     public Executor newSyncPool() {
-        ThreadPoolExecutor pool = newPool("flotilla-sync", blockingThreads);
+        Executor first = newSyncThreads(1);
+        return blockingThreads == 1 ? first : new PreferredThread(first, newSyncThreads(blockingThreads - 1));
+    }
+
+    private ThreadPoolExecutor newSyncThreads(int threads) {
+        ThreadPoolExecutor pool = newPool("flotilla-sync", threads);
         // A flush round that outlives the closed logs may still ask for helpers; it does their parts itself.
         pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         diskPools.add(pool);

@@ -140,11 +140,9 @@ final class TlsConnection extends NettyConnection {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf plaintext = (ByteBuf) message;
-        try {
-            while (established && plaintext.isReadable() && !isClosing()) {
-                receiveCopy(plaintext);
-            }
-        } finally {
+        if (established) {
+            receive(plaintext);
+        } else {
             plaintext.release();
         }
     }

@@ -165,6 +165,29 @@ class FrameReaderTest {
     }
 
     @Test
+    void aFrameBetweenSmallOnesTakesOneRead() throws FrameReader.BadFrameException {
+        feedAll(framed(content(1500, 1)));
+        for (int round = 0; round < 10; round++) {
+            for (int i = 0; i < 5; i++) {
+                feedAll(framed(content(60, i)));
+            }
+
+            assertThat(feed(framed(content(1500, round)), Integer.MAX_VALUE)).isEqualTo(1504);
+        }
+    }
+
+    @Test
+    void theBuffersShrinkOnceAllFramesAreSmall() throws FrameReader.BadFrameException {
+        int initial = reader.readBytes();
+        feedAll(framed(content(1500, 1)));
+        for (int i = 0; i < 2 * FrameReader.SHRINK_AFTER_READS; i++) {
+            feedAll(framed(content(60, i)));
+        }
+
+        assertThat(reader.readBytes()).isEqualTo(initial);
+    }
+
+    @Test
     void framesThatArriveTogetherShareTheirBuffer() throws FrameReader.BadFrameException {
         reader.adapt(reader.readBytes(), reader.readBytes());
         ByteBuf stream = Unpooled.wrappedBuffer(framed(content(1500, 4)), framed(content(1500, 5)));

@@ -11,6 +11,9 @@ import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledDirectByteBuf;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.MockTicker;
@@ -86,11 +89,45 @@ class NettyConnectionTest {
         NettyConnection connection = connect(channel, 0);
         connection.setReading(false);
         channel.writeInbound(
-                PooledByteBufAllocator.DEFAULT.directBuffer(1_000).writeInt(1).writeByte(7));
+                PooledByteBufAllocator.DEFAULT.directBuffer(2_000).writeInt(1).writeByte(7));
         memory.useUp(true);
         connection.setReading(true);
         channel.runPendingTasks();
         assertThat(closed).hasSize(1);
+    }
+
+    /** Not from an allocator, whose leak detector would wrap it. */
+    private static ByteBuf afterFourBytes() {
+        return new UnpooledDirectByteBuf(UnpooledByteBufAllocator.DEFAULT, 5, 5)
+                .writeInt(-1)
+                .writeByte(7)
+                .skipBytes(4);
+    }
+
+    @Test
+    void aFrameWithHeadroomLeavesAsOneBuffer() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+
+        connect(channel, 0).send(afterFourBytes());
+        channel.runPendingTasks();
+
+        assertThat(channel.outboundMessages()).containsExactly(Unpooled.wrappedBuffer(new byte[] {0, 0, 0, 1, 7}));
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void theBytesBeforeASharedFrameStayAsTheyAre() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        NettyConnection connection = connect(channel, 0);
+        ByteBuf shared = afterFourBytes();
+
+        connection.send(shared.duplicate());
+        connection.send(shared.retain());
+        channel.runPendingTasks();
+
+        assertThat(shared.getInt(0)).isEqualTo(-1);
+        assertThat(channel.outboundMessages()).hasSize(4);
+        channel.finishAndReleaseAll();
     }
 
     /** What a client sends faster than it is taken stays with the client and the systems between. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.EventLoop;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,10 +41,11 @@ class NettySchedulerTest {
     @Test
     void aFlushRoundThatAsksForHelpWhileTheBrokerStopsRunsToItsEnd() {
         NettyScheduler scheduler = new NettyScheduler(1, 2);
-        ExecutorService syncing = (ExecutorService) scheduler.newSyncPool();
+        Executor syncing = scheduler.newSyncPool();
+        ExecutorService stopsLast = (ExecutorService) scheduler.newDiskPool();
         CompletableFuture<Void> round = CompletableFuture.runAsync(
                 () -> {
-                    while (!syncing.isShutdown()) {
+                    while (!stopsLast.isShutdown()) {
                         Thread.onSpinWait();
                     }
                     syncing.execute(() -> {});

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import javax.net.SocketFactory;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -21,13 +22,18 @@ import org.apache.kafka.common.requests.RequestHeader;
 public final class RawConnection implements AutoCloseable {
     private static final int READ_LIMIT_MS = 30_000;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
     private int correlation;
 
     /** @param port of a broker on loopback */
     public RawConnection(int port) throws IOException {
+        this(port, SocketFactory.getDefault());
+    }
+
+    public RawConnection(int port, SocketFactory sockets) throws IOException {
+        socket = sockets.createSocket();
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), READ_LIMIT_MS);
         socket.setSoTimeout(READ_LIMIT_MS);
         socket.setTcpNoDelay(true);

@@ -1,14 +1,20 @@
 package io.flotilla.itests.harness;
 
+import io.flotilla.broker.net.tls.KeySource;
+import io.flotilla.broker.net.tls.KeyStores;
+import io.flotilla.broker.net.tls.StorePassword;
 import io.flotilla.client.tls.CertificateAuthority;
 import io.flotilla.client.tls.CertificateAuthority.Identity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
 
 /** One authority and two certificates of it, created once for all tests. Both name 127.0.0.1, so either can serve a listener. */
 public final class TestCertificates {
@@ -36,6 +42,14 @@ public final class TestCertificates {
     }
 
     private TestCertificates() {}
+
+    /** Sockets that trust the authority. */
+    public static SocketFactory sockets() throws IOException, GeneralSecurityException {
+        var authorities = KeyStores.authorities(new KeySource("authority", CA), new StorePassword("", null));
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, KeyStores.trusting(authorities).getTrustManagers(), null);
+        return tls.getSocketFactory();
+    }
 
     /** The settings of a Java client without a certificate. */
     public static Map<String, Object> anonymous() {

@@ -268,7 +268,14 @@ public enum ApiKey {
     /** Numbers from here on are Flotilla's own: spoken between brokers, unknown to Kafka. */
     public static final short LOWEST_PRIVATE = 32_000;
 
-    private static final ApiKey[] ALL = values();
+    /** Indexed by number, and null where no API has it. */
+    private static final ApiKey[] BY_NUMBER = new ApiKey[Short.MAX_VALUE + 1];
+
+    static {
+        for (ApiKey key : values()) {
+            BY_NUMBER[key.number()] = key;
+        }
+    }
 
     private final Api api;
 
@@ -278,21 +285,7 @@ public enum ApiKey {
 
     /** The API with a number as sent by a client, if it is known here. */
     public static Optional<ApiKey> of(int number) {
-        int low = 0;
-        int high = ALL.length - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            int difference = ALL[middle].number() - number;
-            if (difference == 0) {
-                return Optional.of(ALL[middle]);
-            }
-            if (difference < 0) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return Optional.empty();
+        return number < 0 || number >= BY_NUMBER.length ? Optional.empty() : Optional.ofNullable(BY_NUMBER[number]);
     }
 
     /** Whether only the brokers of a cluster speak it among themselves; Kafka has no such API. */

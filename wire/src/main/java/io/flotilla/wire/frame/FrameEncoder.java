@@ -19,6 +19,8 @@ import java.util.List;
  *
  * <p>Unlike in {@link Frames}, ownership of the records in a message passes: when they are copied they are released, and
  * otherwise they are released with the returned buffer.
+ *
+ * <p>A frame in one buffer has {@link Frames#LENGTH_BYTES} free bytes before its reader index, where the transport may put the length.
  */
 public final class FrameEncoder {
     /** Records up to this size are copied: cheaper than one more part for the operating system to gather. */
@@ -72,13 +74,14 @@ public final class FrameEncoder {
 
     private static ByteBuf encode(
             ByteBufAllocator allocator, Message header, short headerVersion, Message body, short version) {
-        int size = (header == null ? 0 : header.size(headerVersion)) + body.size(version);
+        int size = (header == null ? 0 : Frames.LENGTH_BYTES + header.size(headerVersion)) + body.size(version);
         boolean whole = header instanceof RequestHeader && size <= SMALL_REQUEST_BYTES;
         Parts parts = new Parts(whole ? size : COPIED_BYTES);
         ByteBuf out = null;
         try {
             out = allocator.ioBuffer(whole ? size : Math.min(size, INITIAL_BYTES), size);
             if (header != null) {
+                out.setIndex(Frames.LENGTH_BYTES, Frames.LENGTH_BYTES);
                 header.write(out, headerVersion);
             }
             body.write(out, version, parts);

@@ -152,6 +152,10 @@ final class Decode {
             return List.of();
         }
         limit.take(count, field);
+        if (count == 1) {
+            // Most lists of a small request: one object instead of three.
+            return Collections.singletonList(element.read(in, version, limit));
+        }
         List<T> list = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             list.add(element.read(in, version, limit));
