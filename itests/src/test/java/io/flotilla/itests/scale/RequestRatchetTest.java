@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * What a small request costs the event loop of a real broker. A secured client uses SASL_SSL and passes the ACLs; the other one is a super
  * user on a plaintext listener.
  */
-@Tag("ci")
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RequestRatchetTest {
     private static final String PASSWORD = "s3cret";
@@ -132,7 +132,6 @@ final class RequestRatchetTest {
     }
 
     /** A wait, a read and a write; a request that appends waits once more, for its sync. */
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"PRODUCE, 4", "FETCH, 3", "OFFSET_COMMIT, 4", "CONSUMER_GROUP_HEARTBEAT, 3"})
     void systemCallsPerRequest(ApiKeys api, int maxCalls, @TempDir Path directory) throws Exception {
