@@ -152,7 +152,8 @@ class RetentionTest {
         cluster.produce("brief", leader, Batches.at(cluster.loop.millis(), "younger"));
         enforce();
         assertStart("brief", 0, 4);
-        cluster.loop.advance(31_000);
+        // The active segment rolls in the first pass of the upkeep after 60 s, and passes are about 5 s apart.
+        cluster.loop.advance(37_000);
         enforce();
         assertStart("brief", 6, 2);
         cluster.loop.advance(60_000);

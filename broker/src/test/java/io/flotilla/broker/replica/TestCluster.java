@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -179,12 +180,14 @@ public final class TestCluster extends TestBrokers implements BeforeEachCallback
         runningBrokers().forEach(TestBroker::releaseDisk);
     }
 
-    /** All running replicas have committed as much, except on brokers that miss the metadata. */
+    /** All running replicas have committed as much and made it durable, except on brokers that miss the metadata. */
     public void awaitEqualReplicas() {
         await(() -> following().stream()
                         .map(broker -> broker.replicas().get(PARTITION))
                         .filter(Objects::nonNull)
-                        .map(replica -> replica.log().committedIndex())
+                        .map(Replica::log)
+                        .flatMap(log ->
+                                Stream.of(log.committedIndex(), Math.min(log.committedIndex(), log.durableIndex())))
                         .distinct()
                         .count()
                 == 1);

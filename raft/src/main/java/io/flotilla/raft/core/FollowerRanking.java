@@ -17,8 +17,8 @@ public final class FollowerRanking {
 
     private static final int TICKS_PER_RACE = 25;
 
-    /** By pair of nodes: the wins of the lower id less those of the higher. Never 0. */
-    private final Map<Long, Integer> leads = new HashMap<>();
+    /** By one node and then another: its wins against that one, less its losses. Never 0. */
+    private final Map<Integer, Map<Integer, Integer>> leads = new HashMap<>();
 
     private int ticksSinceRace;
 
@@ -33,11 +33,16 @@ public final class FollowerRanking {
             if (loser.isVoter() && loser.isUp() && loser.isAwaited() && loser.matchIndex() < commitIndex) {
                 for (Progress winner : peers) {
                     if (winner.isVoter() && winner.matchIndex() >= commitIndex) {
-                        leads.merge(pair(winner, loser), winner.node < loser.node ? 1 : -1, FollowerRanking::addWin);
+                        add(winner, loser, 1);
+                        add(loser, winner, -1);
                     }
                 }
             }
         }
+    }
+
+    private void add(Progress one, Progress other, int win) {
+        leads.computeIfAbsent(one.node, node -> new HashMap<>()).merge(other.node, win, FollowerRanking::addWin);
     }
 
     private static int addWin(int lead, int win) {
@@ -71,11 +76,6 @@ public final class FollowerRanking {
     }
 
     private boolean isFaster(Progress one, Progress other) {
-        int lead = leads.getOrDefault(pair(one, other), 0);
-        return one.node < other.node ? lead > 0 : lead < 0;
-    }
-
-    private static long pair(Progress one, Progress other) {
-        return ((long) Math.min(one.node, other.node) << Integer.SIZE) | Math.max(one.node, other.node);
+        return leads.getOrDefault(one.node, Map.of()).getOrDefault(other.node, 0) > 0;
     }
 }
