@@ -2,27 +2,32 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetCommitResponse;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A group's coordinator that hears nothing of the metadata leader for a moment, in which a topic is deleted and made again. */
+/** A group's coordinator that hears nothing of the metadata leader for a moment, in which a topic is re-created or the group is paused. */
 class LaggingCoordinatorTest {
     private static final int GROUPS = 50;
     /** Topics have names, not ids. */
@@ -149,6 +154,30 @@ class LaggingCoordinatorTest {
         assertThat(cluster.await(commit(5))).isEqualTo(ErrorCode.NONE);
         cluster.run(1_000);
         assertThat(cluster.await(committed())).isEqualTo(5);
+    }
+
+    @Test
+    void theFirstMemberOfAPausedGroupGetsNoPartitions() {
+        assertThat(cluster.await(commit(5))).isEqualTo(ErrorCode.NONE);
+        cluster.network.block(SimBroker.host(controller), SimBroker.host(coordinator));
+        assertDone(
+                ConfigRequests.group(group, Map.of("paused", "true")),
+                1,
+                IncrementalAlterConfigsResponse.class,
+                answer -> answer.responses().get(0).errorCode());
+        assertThat(cluster.image(coordinator).groupConfigs(group)).isEmpty();
+
+        ConsumerGroupHeartbeatRequest join = ConsumerGroupHeartbeatRequest.builder()
+                .groupId(group)
+                .memberId("m")
+                .rebalanceTimeoutMs(10_000)
+                .topicPartitions(List.of())
+                .subscribedTopicNames(List.of("t"))
+                .build();
+        var joined = cluster.call(coordinator, join, 1, ConsumerGroupHeartbeatResponse.class, answer -> answer);
+        cluster.run(300);
+        cluster.network.unblockAll();
+        assertThat(cluster.await(joined).assignment().topicPartitions()).isEmpty();
     }
 
     /** A consumer would skip what is in the new one. */

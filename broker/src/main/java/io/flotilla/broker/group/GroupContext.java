@@ -22,11 +22,22 @@ public record GroupContext(
         RandomSource random,
         Timers timers,
         Supplier<MetadataImage> metadata,
+        MetadataConfirmation confirmation,
         Executor background,
         GroupIds ids,
         HeapAccount heap) {
     /** Returns whether a group's settings ask for a pause now. */
     public boolean isPaused(String groupId) {
         return PauseSetting.of(metadata.get().groupConfigs(groupId)).appliesAt(clock.millis());
+    }
+
+    /**
+     * Returns whether a group's next assignment must be empty. Only confirmed metadata ends a pause: a new coordinator's image may be older
+     * than the pause.
+     *
+     * @param wasPaused whether a pause emptied the group's stored assignment
+     */
+    public boolean shouldPause(String groupId, boolean wasPaused) {
+        return (wasPaused && !confirmation.poll()) || isPaused(groupId);
     }
 }

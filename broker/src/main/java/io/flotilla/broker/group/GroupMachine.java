@@ -91,10 +91,17 @@ public final class GroupMachine implements CoordinatorMachine {
         this.account = new HeapAccount(memory);
         this.ids = new GroupIds(groups, account);
         this.pending = new PendingOffsets(account::add);
-        GroupContext context =
-                new GroupContext(clock, random, timers, plugins.metadata(), plugins.background(), ids, account);
+        GroupContext context = new GroupContext(
+                clock,
+                random,
+                timers,
+                plugins.metadata(),
+                new MetadataConfirmation(plugins.refreshed()),
+                plugins.background(),
+                ids,
+                account);
         this.pauses = new Pauses(groups, context, pending);
-        this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes, context::isPaused);
+        this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes, context::shouldPause);
         this.joins = new Joins(groups, settings, clock, random, rebalances, account);
         this.membership = new Membership(groups, rebalances);
         this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, plugins.metadata());

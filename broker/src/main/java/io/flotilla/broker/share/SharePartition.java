@@ -91,7 +91,11 @@ final class SharePartition {
 
     private void load() {
         loading = true;
-        Futures.then(services.store().read(key, term), replica.loop(), this::position, this::loadFailed);
+        // This broker may not know yet that the group is paused. Without a metadata leader, deliveries must go on.
+        CompletableFuture<Void> settings = services.refreshed().get().exceptionally(unconfirmed -> null);
+        CompletionStage<Loaded> state =
+                services.store().read(key, term).thenCombine(settings, (loaded, done) -> loaded);
+        Futures.then(state, replica.loop(), this::position, this::loadFailed);
     }
 
     private void position(Loaded loaded) {

@@ -7,6 +7,7 @@ import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.classic.GroupState;
@@ -171,7 +172,7 @@ public final class GroupBed {
                         timers,
                         maxBatchBytes,
                         heap,
-                        new GroupPlugins(() -> image, Runnable::run, List.of())),
+                        new GroupPlugins(() -> image, Futures::done, Runnable::run, List.of())),
                 loop);
     }
 

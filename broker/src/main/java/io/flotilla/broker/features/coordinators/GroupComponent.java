@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Consumer groups and their committed offsets, coordinated on the partitions of {@code __consumer_offsets}. */
@@ -78,7 +79,10 @@ public final class GroupComponent implements Component {
                 GroupSettings.of(parts.config(), retention),
                 heap,
                 new GroupPlugins(
-                        parts.metadata()::image, parts.environment().scheduler().blocking(), types),
+                        parts.metadata()::image,
+                        () -> parts.assignments().refreshed(),
+                        parts.environment().scheduler().blocking(),
+                        types),
                 parts.environment().clock(),
                 parts.environment().random(),
                 parts.metadata(),
@@ -128,16 +132,18 @@ public final class GroupComponent implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         MetadataCache metadata = parts.metadata();
+        var heartbeats = new ConsumerGroupHeartbeatHandler(
+                groups,
+                metadata,
+                parts.environment().random(),
+                parts.environment().scheduler().blocking());
         return List.of(
-                new JoinGroupHandler(groups),
+                upToDateForNewMembers(
+                        new JoinGroupHandler(groups), join -> join.memberId().isEmpty()),
                 new SyncGroupHandler(groups),
                 new HeartbeatHandler(groups),
                 new LeaveGroupHandler(groups),
-                consumerProtocol(new ConsumerGroupHeartbeatHandler(
-                        groups,
-                        metadata,
-                        parts.environment().random(),
-                        parts.environment().scheduler().blocking())),
+                consumerProtocol(upToDateForNewMembers(heartbeats, heartbeat -> heartbeat.memberEpoch() == 0)),
                 consumerProtocol(new ConsumerGroupDescribeHandler(groups, metadata)),
                 new OffsetCommitHandler(groups, metadata, this::caughtUp),
                 parts.upToDate(new OffsetFetchHandler(groups, metadata)),
@@ -147,6 +153,13 @@ public final class GroupComponent implements Component {
                 new DescribeGroupsHandler(groups),
                 parts.upToDate(new DescribeGroupPauseHandler(groups)),
                 new DeleteGroupsHandler(groups));
+    }
+
+    /** Only the metadata knows that an empty group is paused. */
+    private <Q extends ApiMessage, R extends ApiMessage> Handler<Q, R> upToDateForNewMembers(
+            Handler<Q, R> handler, Predicate<Q> isNew) {
+        return new UpToDateHandler<>(
+                handler, parts.assignments()::refreshed, (context, request) -> isNew.test(request));
     }
 
     /** Consumers give up on UNSUPPORTED_VERSION, so only current metadata may say that their protocol is off. */

@@ -12,8 +12,8 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,8 @@ public final class Rebalances {
     private final Timers timers;
     private final IntSupplier maxBatchBytes;
     private final Sessions sessions;
-    private final Predicate<String> isPaused;
+    /** Takes a group's id and {@link Group#paused}. */
+    private final BiPredicate<String, Boolean> isPaused;
 
     public Rebalances(
             Map<String, Group> groups,
@@ -41,7 +42,7 @@ public final class Rebalances {
             Clock clock,
             Timers timers,
             IntSupplier maxBatchBytes,
-            Predicate<String> isPaused) {
+            BiPredicate<String, Boolean> isPaused) {
         this.groups = groups;
         this.settings = settings;
         this.clock = clock;
@@ -139,7 +140,7 @@ public final class Rebalances {
     }
 
     boolean shouldPause(Group group) {
-        return isPaused.test(group.id) && ClassicPause.isPossible(group);
+        return isPaused.test(group.id, group.paused) && ClassicPause.isPossible(group);
     }
 
     /** The leader has assigned: the group is stable once its new generation is in the log. */

@@ -68,8 +68,9 @@ final class Targets<G, M, T extends Comparable<T>> {
         if (delayMs > 0) {
             plan.delayedUntil = context.clock().millis() + delayMs;
         }
-        Optional<G> paused =
-                context.isPaused(groupId) ? rules.pausedState(change.group().state()) : Optional.empty();
+        Optional<G> paused = context.shouldPause(groupId, hasPausedState(change.group()))
+                ? rules.pausedState(change.group().state())
+                : Optional.empty();
         G state = paused.isPresent() ? paused.get() : currentState(change, plan, image);
         if (change.isAssignmentOutdated() || !state.equals(change.group().state())) {
             if (hasPausedState(change.group())) {

@@ -216,6 +216,16 @@ final class AcknowledgeTest extends ShareFixture {
     }
 
     @Test
+    void aNewLeaderWithStaleMetadataDeliversNothingToAPausedGroup() {
+        produce(1);
+        unseenConfig.put("paused", "true");
+        Member member = new Member(leader);
+        assertThat(member.fetch()).isEmpty();
+        config.remove("paused");
+        assertThat(member.fetch()).containsExactly("0-0#1");
+    }
+
+    @Test
     void aLeaderWithStaleMetadataSkipsNoDeadLetter() {
         config.put("share.delivery.count.limit", "2");
         unseenConfig.put("errors.deadletterqueue.topic.name", "dlq.topic");
@@ -237,8 +247,9 @@ final class AcknowledgeTest extends ShareFixture {
     @Test
     void aLeaderWithStaleMetadataWritesNoLetterToAFormerTopic() {
         config.put("errors.deadletterqueue.topic.name", "dlq.old");
+        Member member = holding(1);
         unseenConfig.put("errors.deadletterqueue.topic.name", "dlq.new");
-        holding(1).acknowledge(0, 0, REJECT);
+        member.acknowledge(0, 0, REJECT);
         cluster.await(() -> store.state(KEY).startOffset() == 1);
         assertThat(deadLetterTopics).containsExactly("dlq.new");
     }

@@ -10,6 +10,7 @@ import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.coordinator.Timers;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.GroupMachine;
@@ -71,6 +72,7 @@ final class ConsumerBed {
         }
     };
 
+    CompletableFuture<Void> metadataRefresh = Futures.done();
     TestPartition partition;
     private final BrokerConfig config;
     private MachineHost<GroupMachine> host;
@@ -94,6 +96,7 @@ final class ConsumerBed {
     GroupMachine newMachine(Timers timers) {
         GroupPlugins plugins = new GroupPlugins(
                 metadata::image,
+                () -> metadataRefresh,
                 background::add,
                 List.of(context -> new ConsumerGroups(context, ConsumerSettings.of(config))));
         return new GroupMachine(

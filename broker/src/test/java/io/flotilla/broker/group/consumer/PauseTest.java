@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.wire.frame.ErrorCode;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a coordinator does with a paused group, in virtual time. */
 final class PauseTest {
@@ -120,6 +123,23 @@ final class PauseTest {
                 .isEqualTo(ErrorCode.ILLEGAL_GENERATION);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyConfirmedMetadataEndsAPause(boolean isClassic) {
+        pause(true);
+        assertThat(nextAssignment(isClassic)).isEmpty();
+
+        pause(false); // as in an image from before the pause
+        bed.metadataRefresh = new CompletableFuture<>();
+        bed.failOver();
+        assertThat(nextAssignment(isClassic)).isEmpty();
+        bed.metadataRefresh.completeExceptionally(new IllegalStateException("no metadata leader"));
+        assertThat(nextAssignment(isClassic)).isEmpty();
+
+        bed.metadataRefresh = CompletableFuture.completedFuture(null);
+        assertThat(nextAssignment(isClassic)).hasSize(4);
+    }
+
     @Test
     void theLeaseOfAnInterruptedSeekEndsByItself() {
         bed.metadata.configureGroup(ConsumerBed.GROUP, "paused.until.ms", Long.toString(bed.loop.millis() + 10_000));
@@ -153,6 +173,15 @@ final class PauseTest {
         assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         assertThat(bed.ask(machine -> machine.describePause(ConsumerBed.GROUP)).obstacle())
                 .contains("Streams");
+    }
+
+    private Collection<?> nextAssignment(boolean isClassic) {
+        if (isClassic) {
+            classic.rejoin(false);
+            return classic.owned;
+        }
+        bed.settle(modern);
+        return modern.owned;
     }
 
     private void pause(boolean paused) {

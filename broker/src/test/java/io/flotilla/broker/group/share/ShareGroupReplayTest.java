@@ -10,6 +10,7 @@ import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.coordinator.Timers;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.GroupPlugins;
 import io.flotilla.broker.group.classic.GroupSettings;
@@ -138,6 +139,7 @@ class ShareGroupReplayTest {
     private GroupMachine newMachine(Timers timers) {
         GroupPlugins plugins = new GroupPlugins(
                 metadata::image,
+                Futures::done,
                 Runnable::run,
                 List.of(context -> new ShareGroups(context, RULES, id -> CompletableFuture.completedFuture(null))));
         return new GroupMachine(

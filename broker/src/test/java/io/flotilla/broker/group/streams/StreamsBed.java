@@ -9,6 +9,7 @@ import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.broker.coordinator.TestPartition;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.GroupMachine;
@@ -201,6 +202,7 @@ final class StreamsBed {
         GroupSettings settings = new GroupSettings(6_000, 300_000, 10, 0, () -> 3_600_000, 60_000, 100);
         GroupPlugins plugins = new GroupPlugins(
                 () -> metadata.image(),
+                Futures::done,
                 loop,
                 List.of(context -> new StreamsGroups(context, CONFIGS, MAX_SIZE, REBALANCES, this::highWatermarks)));
         RandomSource random = new RandomSource() {
