@@ -7,6 +7,7 @@ import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.listeners.Listeners;
 import io.flotilla.broker.config.listeners.NameCollisions;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.properties.RemoteStorageProperties;
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
 public final class ConfigReader {
     private static final List<ValueType> NO_SECRETS =
             List.of(ValueType.BOOLEAN, ValueType.SHORT, ValueType.INT, ValueType.LONG, ValueType.DOUBLE);
+    private static final String ALONE = "This broker forms a cluster of its own, because Flotilla has no ZooKeeper."
+            + " Set controller.quorum.voters=ID@host:port,... on every broker, or remove zookeeper.connect to run it alone";
 
     private final ConfigDraft draft;
     private final IgnoredSettings ignored = new IgnoredSettings();
@@ -96,6 +99,7 @@ public final class ConfigReader {
         Optional<Listeners> listeners = ListenerResolver.resolve(draft);
         MirrorLinkProperties.check(draft);
         checkClusterSettings();
+        checkZooKeeperCluster();
         DependentLimits.reconcile(draft);
         ReplicationProperties.deriveDefaultFactor(draft);
         refuseIfAnyProblem();
@@ -118,8 +122,24 @@ public final class ConfigReader {
         }
     }
 
+    /** A single broker's file looks the same but for its replication factors, and must keep working. */
+    private void checkZooKeeperCluster() {
+        if (!expectsZooKeeper()) {
+            return;
+        }
+        Stream.of(BrokerProperties.DEFAULT_REPLICATION_FACTOR, GroupProperties.OFFSETS_REPLICATION_FACTOR)
+                .filter(factor -> draft.isSet(factor) && draft.get(factor) > 1)
+                .findFirst()
+                .ifPresent(factor -> draft.problem(factor, "needs several brokers. " + ALONE));
+    }
+
+    private boolean expectsZooKeeper() {
+        return draft.entries.containsKey("zookeeper.connect") && !draft.isSet(BrokerProperties.VOTERS);
+    }
+
     private Optional<String> warning(Listeners listeners) {
         return Stream.of(
+                        expectsZooKeeper() ? List.of(ALONE) : List.<String>of(),
                         NameCollisions.warnings(listeners),
                         kafkaVariables.warnings(),
                         ignored.warning().stream().toList())

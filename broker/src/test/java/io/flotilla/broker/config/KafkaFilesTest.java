@@ -50,7 +50,22 @@ class KafkaFilesTest {
 
         assertThat(config.nodeId()).isZero();
         assertThat(config.warning().orElseThrow())
+                .startsWith("This broker forms a cluster of its own")
                 .contains("zookeeper.connect", "only if controller.quorum.voters names them");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default.replication.factor", "offsets.topic.replication.factor"})
+    void oneOfSeveralZooKeeperBrokersNeedsVoters(String factor) {
+        Map<String, String> file = new TreeMap<>(Map.of("broker.id", "2", "zookeeper.connect", "zk:2181", factor, "1"));
+        assertThat(BrokerConfig.of(file).nodeId()).isEqualTo(2);
+
+        file.put(factor, "3");
+        assertThatThrownBy(() -> BrokerConfig.of(file))
+                .hasMessageContainingAll(factor, "controller.quorum.voters", "remove zookeeper.connect");
+
+        file.put("controller.quorum.voters", "1@127.0.0.1:9093");
+        assertThat(BrokerConfig.of(file).warning().orElseThrow()).doesNotContain("of its own");
     }
 
     @Test
