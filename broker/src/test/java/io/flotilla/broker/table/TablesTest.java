@@ -135,6 +135,16 @@ class TablesTest {
         settings.put("iceberg.table", "newer");
         cluster.changeSettings(settings);
         assertThat(skippedFrom(-1)).isZero();
+        cluster.replica(leader).retention().tableHold().exported(-1);
+        cluster.replica(leader).retention().tableHold().exported(2);
+        assertThat(skippedFrom(2)).as("in the new table's second round").isZero();
+
+        for (String mode : List.of("off", "raw")) {
+            settings.put("iceberg.mode", mode);
+            cluster.changeSettings(settings);
+        }
+        cluster.replica(leader).retention().tableHold().exported(2);
+        assertThat(skippedFrom(2)).as("in a table that continues").isEqualTo(1);
     }
 
     private long skippedFrom(long offset) {

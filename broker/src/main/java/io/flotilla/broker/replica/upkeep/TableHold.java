@@ -22,6 +22,7 @@ public final class TableHold {
     private IcebergTopic settings;
     private long exportedOffset = UNKNOWN;
 
+    private boolean heardFromTable;
     // What the log had deleted and compacted when the table began, which is no gap. After a restart they are 0, so no
     // gap goes unreported.
     private long initialLogStart;
@@ -51,7 +52,10 @@ public final class TableHold {
     public void exported(long nextOffset) {
         if (nextOffset == UNKNOWN && exportedOffset != UNKNOWN) {
             beginTable(); // A user dropped the old one.
+        } else if (nextOffset != UNKNOWN && !heardFromTable) {
+            initialCleanedOffset = 0; // The table may be older than this hold, as when the mode was off for a while.
         }
+        heardFromTable = true;
         exportedOffset = nextOffset;
     }
 
