@@ -7,6 +7,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metadata.security.ScramUsers;
+import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.sasl.ScramMechanism;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -24,6 +25,7 @@ public final class Authenticators {
     private static final int NONCE_BYTES = 18;
 
     private final Supplier<Optional<ScramUsers>> users;
+    private final Supplier<Acls> acls;
     private final LoginEvents events;
     private final Scheduler scheduler;
     private final Clock clock;
@@ -32,14 +34,16 @@ public final class Authenticators {
     private final List<IssuerKeys> issuers = new CopyOnWriteArrayList<>();
     private final Map<ListenerSettings, Authenticator> byListener = new ConcurrentHashMap<>();
 
-    /** Takes the cluster's users, which are absent until this broker has loaded them, and are asked for on any thread. */
+    /** Takes the cluster's users, which are absent until this broker has loaded them, and its ACLs. Any thread asks for both. */
     public Authenticators(
             Supplier<Optional<ScramUsers>> users,
+            Supplier<Acls> acls,
             LoginEvents events,
             Scheduler scheduler,
             Clock clock,
             RandomSource random) {
         this.users = users;
+        this.acls = acls;
         this.events = events;
         this.scheduler = scheduler;
         this.clock = clock;
@@ -126,6 +130,6 @@ public final class Authenticators {
                 clock);
         issuers.add(keys);
         keys.start();
-        return new BearerExchange(new TokenValidator(settings, clock), keys, workers);
+        return new BearerExchange(new TokenValidator(settings, acls, clock), keys, workers);
     }
 }

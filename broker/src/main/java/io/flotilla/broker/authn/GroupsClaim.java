@@ -1,6 +1,7 @@
 package io.flotilla.broker.authn;
 
 import com.github.benmanes.caffeine.cache.Interner;
+import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.security.Groups;
 import java.util.Arrays;
 import java.util.List;
@@ -23,8 +24,16 @@ final class GroupsClaim {
     /** The keys that lead from the token's root to the claim; none if no claim is configured. */
     private final List<String> path;
 
-    /** Takes a top-level name, a JSON pointer (RFC 6901) through objects, or null to read no groups. */
-    GroupsClaim(@Nullable String name) {
+    private final boolean required;
+    private final SkippedDenials skipped;
+
+    /**
+     * @param name a top-level name, a JSON pointer (RFC 6901) through objects, or null to read no groups
+     * @param required whether a token without the claim is refused, instead of reported
+     */
+    GroupsClaim(@Nullable String name, boolean required, SkippedDenials skipped) {
+        this.required = required;
+        this.skipped = skipped;
         this.name = name;
         this.path = name == null ? List.of() : pathOf(name);
     }
@@ -41,7 +50,7 @@ final class GroupsClaim {
     /** Returns the login with its groups, or a failure. */
     SaslStep addTo(SaslStep.Success login, Map<String, Object> claims) {
         if (path.isEmpty()) {
-            return login;
+            return withoutClaim(login, claims);
         }
         if (isLeftOut(claims)) {
             return refuse(
@@ -55,10 +64,21 @@ final class GroupsClaim {
             }
             value = object.get(key);
             if (value == null) {
-                return login;
+                return withoutClaim(login, claims);
             }
         }
         return withGroups(login, value instanceof List<?> list ? list : List.of(value));
+    }
+
+    private SaslStep withoutClaim(SaslStep.Success login, Map<String, Object> claims) {
+        if (required) {
+            return SaslStep.Failure.of(
+                    login.user(),
+                    "the token lacks the required groups claim; have the issuer send it, or correct "
+                            + SaslProperties.GROUPS_CLAIM);
+        }
+        skipped.report(login.user(), name, claims.keySet());
+        return login;
     }
 
     /** OpenID Connect lists the claims that are stored elsewhere in _claim_names. Entra ID may send hasgroups instead. */

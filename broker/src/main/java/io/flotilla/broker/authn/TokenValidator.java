@@ -8,7 +8,9 @@ import io.flotilla.broker.authn.jwt.KeySet;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.security.acl.Acls;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a JWT proves an identity: by its algorithm, signature, issuer, audience and times. Thread-safe. */
@@ -28,7 +30,7 @@ final class TokenValidator {
     private final long skewMs;
     private final Clock clock;
 
-    TokenValidator(ListenerSettings settings, Clock clock) {
+    TokenValidator(ListenerSettings settings, Supplier<Acls> acls, Clock clock) {
         String mechanism = SaslProperties.OAUTHBEARER;
         this.algorithms = settings.get(mechanism, SaslProperties.ALGORITHMS);
         this.issuer = settings.get(mechanism, SaslProperties.ISSUER);
@@ -36,7 +38,10 @@ final class TokenValidator {
         this.audienceFallback = settings.get(mechanism, SaslProperties.AUDIENCE_FALLBACK);
         this.userPrefix = SaslProperties.userPrefix(settings);
         this.userClaim = settings.get(mechanism, SaslProperties.USER_CLAIM);
-        this.groupsClaim = new GroupsClaim(settings.get(mechanism, SaslProperties.GROUPS_CLAIM));
+        this.groupsClaim = new GroupsClaim(
+                settings.get(mechanism, SaslProperties.GROUPS_CLAIM),
+                settings.get(mechanism, SaslProperties.GROUPS_REQUIRED),
+                new SkippedDenials(acls));
         this.skewMs = 1000L * settings.get(mechanism, SaslProperties.CLOCK_SKEW_SECONDS);
         this.clock = clock;
     }
@@ -84,7 +89,7 @@ final class TokenValidator {
     }
 
     /** Makes a signed claim fit for a line of the log. */
-    private static String quote(@Nullable String claim) {
+    static String quote(@Nullable String claim) {
         return claim == null || claim.isEmpty()
                 ? "none"
                 : "'"

@@ -16,6 +16,7 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.security.acl.Acls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,7 +65,9 @@ final class BearerExchangeTest {
                 },
                 loop);
         exchange = new BearerExchange(
-                new TokenValidator(config.listeners().interBroker().settings(), loop), keys, new LoginWorkers(loop, 1));
+                new TokenValidator(config.listeners().interBroker().settings(), () -> Acls.NONE, loop),
+                keys,
+                new LoginWorkers(loop, 1));
     }
 
     @Test

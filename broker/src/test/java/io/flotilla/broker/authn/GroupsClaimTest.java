@@ -3,6 +3,13 @@ package io.flotilla.broker.authn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jwt.JWTClaimsSet;
+import io.flotilla.broker.LoggedLines;
+import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.Acls;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourcePattern;
+import io.flotilla.broker.security.acl.ResourceType;
 import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
@@ -10,9 +17,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class GroupsClaimTest {
     private static final SaslStep.Success LOGIN = new SaslStep.Success("ann", "", 1_000);
+
+    private Acls acls = Acls.NONE;
+    private final SkippedDenials skipped = new SkippedDenials(() -> acls);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -52,7 +64,7 @@ final class GroupsClaimTest {
 
     @Test
     void neverShortensTheListOrAName() {
-        GroupsClaim claim = new GroupsClaim("g");
+        GroupsClaim claim = new GroupsClaim("g", false, skipped);
         List<String> names = IntStream.range(0, 501).mapToObj(String::valueOf).toList();
 
         assertThat(((SaslStep.Success) claim.addTo(LOGIN, Map.of("g", names.subList(0, 500))))
@@ -64,8 +76,39 @@ final class GroupsClaimTest {
                 .isInstanceOf(SaslStep.Failure.class);
     }
 
-    private static SaslStep read(String claim, String token) throws ParseException {
-        return new GroupsClaim(claim)
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = {"grups", "/realm/groups"})
+    void aMissingClaimIsReportedOnceIfAnAclDeniesAGroup(String claim) throws ParseException {
+        String token = "{'groups':['interns'],'realm':{}}";
+        Acl denial = new Acl(
+                new ResourcePattern(ResourceType.TOPIC, false, "pay"),
+                Principal.group("interns"),
+                "*",
+                Operation.READ,
+                false);
+        try (LoggedLines log = new LoggedLines(SkippedDenials.class)) {
+            acls = acls.plus(denial).plus(denial).minus(denial);
+            read(claim, token);
+            acls = acls.plus(denial);
+            read("groups", "{'groups':[]}");
+            assertThat(log.lines()).isEmpty();
+
+            assertThat(read(claim, token)).isEqualTo(LOGIN);
+            read(claim, token);
+            assertThat(log.lines()).singleElement().asString().contains("'ann'", "'groups,realm'");
+        }
+    }
+
+    @Test
+    void aRequiredClaimMayBeEmptyButNotMissing() {
+        GroupsClaim claim = new GroupsClaim("g", true, skipped);
+        assertThat(claim.addTo(LOGIN, Map.of("g", List.of()))).isEqualTo(LOGIN);
+        assertThat(claim.addTo(LOGIN, Map.of("groups", "interns"))).isInstanceOf(SaslStep.Failure.class);
+    }
+
+    private SaslStep read(String claim, String token) throws ParseException {
+        return new GroupsClaim(claim, false, skipped)
                 .addTo(LOGIN, JWTClaimsSet.parse(token.replace('\'', '"')).getClaims());
     }
 }

@@ -15,6 +15,7 @@ import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.TestConnection;
+import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import java.util.ArrayDeque;
@@ -35,6 +36,7 @@ class LoginFloodTest extends DispatcherFixture {
 
     private final Authenticator authenticator = new Authenticators(
                     () -> Optional.of(ALICE),
+                    () -> Acls.NONE,
                     new LoginEvents(() -> event -> {}, metrics, loop),
                     new OneLoop(loop, blocking::add, Processors.FREE),
                     loop,

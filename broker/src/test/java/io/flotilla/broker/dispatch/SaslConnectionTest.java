@@ -15,6 +15,7 @@ import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.metadata.security.ScramUsers;
 import io.flotilla.broker.request.TestConnection;
 import io.flotilla.broker.security.Principal;
+import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -42,6 +43,7 @@ final class SaslConnectionTest extends DispatcherFixture {
     private Optional<ScramUsers> users = Optional.of(ALICE);
     private final Authenticator authenticator = new Authenticators(
                     () -> users,
+                    () -> Acls.NONE,
                     new LoginEvents(() -> audit::add, metrics, loop),
                     new OneLoop(loop, loop, Processors.FREE),
                     loop,

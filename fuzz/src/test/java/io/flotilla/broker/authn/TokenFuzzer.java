@@ -6,6 +6,7 @@ import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.flotilla.broker.authn.jwt.InvalidTokenException;
 import io.flotilla.broker.authn.jwt.KeySet;
+import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.client.oauth.BearerToken;
 import io.flotilla.client.oauth.IssuerHttp;
 import io.flotilla.client.oauth.OAuthException;
@@ -48,8 +49,9 @@ public final class TokenFuzzer {
         } catch (ParseException refused) {
             return;
         }
-        checkGroups(new GroupsClaim("groups").addTo(LOGIN, json), json);
-        checkGroups(new GroupsClaim("/realm/groups").addTo(LOGIN, Map.of("realm", json)), json);
+        SkippedDenials skipped = new SkippedDenials(() -> Acls.NONE);
+        checkGroups(new GroupsClaim("groups", false, skipped).addTo(LOGIN, json), json);
+        checkGroups(new GroupsClaim("/realm/groups", false, skipped).addTo(LOGIN, Map.of("realm", json)), json);
 
         // The input is both the header and the claims.
         String token = Base64URL.encode(input) + "." + Base64URL.encode(input) + ".AAAA";

@@ -13,6 +13,7 @@ import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.NettyScheduler;
+import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.itests.security.TestKeys.Kind;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +130,8 @@ final class OAuthFieldsTest {
         SystemClock clock = new SystemClock();
         try (NettyScheduler scheduler = new NettyScheduler(1, 1)) {
             LoginEvents events = new LoginEvents(() -> event -> {}, new Metrics(), clock);
-            Authenticators all = new Authenticators(Optional::empty, events, scheduler, clock, new SystemRandom());
+            Authenticators all =
+                    new Authenticators(Optional::empty, () -> Acls.NONE, events, scheduler, clock, new SystemRandom());
             SaslSession session =
                     all.open(config.listeners().interBroker().settings()).newSession("127.0.0.1");
             session.begin("OAUTHBEARER");

@@ -162,6 +162,12 @@ public final class SaslProperties {
                     "The claim that holds the user's groups, which ACLs name as `Group:NAME`: a top-level name, or a JSON pointer"
                             + " such as `/realm_access/roles`. Unset: users have no groups.");
 
+    public static final Property<Boolean> GROUPS_REQUIRED = Property.bool("sasl.oauthbearer.groups.claim.required")
+            .byDefault("false")
+            .perListener()
+            .doc(
+                    "Refuse a token without the groups claim, whose user would escape the denials of groups. An empty list passes.");
+
     public static final Property<Integer> CLOCK_SKEW_SECONDS = Property.integer("sasl.oauthbearer.clock.skew.seconds")
             .range(0, Integer.MAX_VALUE)
             .byDefault("30")
@@ -203,6 +209,7 @@ public final class SaslProperties {
             USER_PREFIX,
             USER_CLAIM,
             GROUPS_CLAIM,
+            GROUPS_REQUIRED,
             CLOCK_SKEW_SECONDS,
             SERVER_HANDLER,
             TOKEN_VALIDATOR,

@@ -43,6 +43,7 @@ public final class AuthenticationComponent implements Component {
         this.initialUsers = new InitialUsers(parts, leader);
         this.authenticators = new Authenticators(
                 this::users,
+                () -> parts.metadata().image().acls(),
                 new LoginEvents(parts::audit, parts.metrics(), environment.clock()),
                 environment.scheduler(),
                 environment.clock(),

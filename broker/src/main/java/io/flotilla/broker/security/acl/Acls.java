@@ -16,25 +16,34 @@ import org.pcollections.TreePSet;
  * resource, however many others there are. Immutable; a change costs the logarithm of the size.
  */
 public final class Acls {
-    public static final Acls NONE = new Acls(TreePSet.empty(), HashTreePMap.empty(), TreePMap.empty());
+    public static final Acls NONE = new Acls(TreePSet.empty(), HashTreePMap.empty(), TreePMap.empty(), 0);
 
     private final TreePSet<Acl> all;
     // The two indexes hold exactly the ACLs of `all`, and no empty map or set.
     private final PMap<ResourcePattern, PMap<Principal, TreePSet<Acl>>> literals;
     private final TreePMap<ResourcePattern, PMap<Principal, TreePSet<Acl>>> prefixes;
+    /** How many of {@link #all} deny a group. */
+    private final int groupDenials;
 
     private Acls(
             TreePSet<Acl> all,
             PMap<ResourcePattern, PMap<Principal, TreePSet<Acl>>> literals,
-            TreePMap<ResourcePattern, PMap<Principal, TreePSet<Acl>>> prefixes) {
+            TreePMap<ResourcePattern, PMap<Principal, TreePSet<Acl>>> prefixes,
+            int groupDenials) {
         this.all = all;
         this.literals = literals;
         this.prefixes = prefixes;
+        this.groupDenials = groupDenials;
     }
 
     /** All ACLs, ordered by resource pattern. */
     public SortedSet<Acl> all() {
         return all;
+    }
+
+    /** Whether any ACL denies something to a group of users. */
+    public boolean deniesGroups() {
+        return groupDenials > 0;
     }
 
     /** Returns these ACLs with one more. */
@@ -55,10 +64,13 @@ public final class Acls {
         own = present ? own.plus(acl) : own.minus(acl);
         byPrincipal = own.isEmpty() ? byPrincipal.minus(acl.principal()) : byPrincipal.plus(acl.principal(), own);
         TreePSet<Acl> next = present ? all.plus(acl) : all.minus(acl);
+        int denials = groupDenials + (!acl.allows() && acl.principal().isGroup() ? next.size() - all.size() : 0);
         boolean gone = byPrincipal.isEmpty();
         return pattern.prefixed()
-                ? new Acls(next, literals, gone ? prefixes.minus(pattern) : prefixes.plus(pattern, byPrincipal))
-                : new Acls(next, gone ? literals.minus(pattern) : literals.plus(pattern, byPrincipal), prefixes);
+                ? new Acls(
+                        next, literals, gone ? prefixes.minus(pattern) : prefixes.plus(pattern, byPrincipal), denials)
+                : new Acls(
+                        next, gone ? literals.minus(pattern) : literals.plus(pattern, byPrincipal), prefixes, denials);
     }
 
     /** Shows the search each pattern that covers the resource. */
