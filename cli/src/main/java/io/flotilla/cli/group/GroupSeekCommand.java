@@ -114,6 +114,7 @@ final class GroupSeekCommand implements Runnable {
             if (!dryRun
                     && (live || (!group.members().isEmpty() && pause.describe().isPresent()))) {
                 seek = seek.applyLive(wait);
+                seek.caution().ifPresent(spec.commandLine().getErr()::println);
                 pause.describe().ifPresent(spec.commandLine().getErr()::println);
             } else if (!dryRun) {
                 seek.apply();

@@ -117,6 +117,8 @@ final class PromoteCommand implements Callable<Integer> {
         } else if (yes && hold) {
             out().println("Holding the promotion of " + StatusFormat.some(covered));
             out().println("Move the producers, then repeat the command without --hold before their retries end.");
+            MirrorCommand.warn(
+                    spec, "producers with acks=0 or few retries drop their records here until then; keep them stopped");
         } else if (yes) {
             follow(mirrors, covered);
         } else {
@@ -157,10 +159,11 @@ final class PromoteCommand implements Callable<Integer> {
     private void follow(Mirrors mirrors, List<String> covered) throws InterruptedException {
         String armed = "The promotion stays armed. Repeat the command to wait for it, or add --cancel.";
         out().println("Armed the promotion of " + StatusFormat.some(covered));
+        spec.commandLine()
+                .getErr()
+                .println(
+                        "A topic opens at its first pause at the source. If producers still write there, use --hold instead.");
         if (noWait) {
-            MirrorCommand.warn(
-                    spec,
-                    "a topic opens at its first pause at the source; if producers still write there, use --hold instead");
             out().println("Follow it with: flotilla mirror status " + name);
             return;
         }

@@ -167,11 +167,11 @@ class MovingGroupsTest {
     @Test
     void aHeldPromotionCopiesWhatFollowsAPause() {
         mirror("g");
-        run(0, here, "mirror promote g --yes --hold");
+        assertThat(run(0, here, "mirror promote g --yes --hold")).contains("acks=0");
         await("mirror status g", "Promotion of g-out: is held");
         run(0, there, "produce g-out");
 
-        run(0, here, "mirror promote g --yes");
+        assertThat(run(0, here, "mirror promote g --yes")).contains("first pause");
         assertThat(run(0, here, "consume g-out --from-beginning --until-end")).contains("x\ny\nz\nx\ny\nz\n");
     }
 

@@ -58,6 +58,14 @@ public final class Seek {
                 .toList());
     }
 
+    /** Returns what a seek of running members cannot confirm. A share group's members have no position of their own. */
+    public Optional<String> caution() {
+        return group.type() == GroupType.SHARE || group.members().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "Only the committed offsets moved. An application that keeps offsets in its own store ignores them, so check where it reads.");
+    }
+
     /** Sets the offsets. Fails if the group has members, which would overwrite them. */
     public void apply() {
         if (!group.members().isEmpty()) {

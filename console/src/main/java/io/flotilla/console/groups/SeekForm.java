@@ -83,7 +83,8 @@ public final class SeekForm {
         LagHistory.of(visit).forget(group.id());
         return visit.done(
                 Links.group(group.id()),
-                "Set the offsets of " + Formats.count(seek.steps().size(), "partition") + ".");
+                "Set the offsets of " + Formats.count(seek.steps().size(), "partition") + "."
+                        + seek.caution().map(" "::concat).orElse(""));
     }
 
     private static Seek plan(Visit visit, Group group, Position to) {

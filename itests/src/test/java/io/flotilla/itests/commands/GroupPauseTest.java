@@ -39,7 +39,8 @@ final class GroupPauseTest {
             Await.until("it has read", () -> member.values().size() == 2);
             assertThat(cli.out("group pause pausing")).isEqualTo("Paused group pausing\n");
             cli.reading("bad\nc\n").out("produce pausing");
-            cli.out("group seek pausing --to-offset 3");
+            assertThat(cli.run("group seek pausing --to-offset 3").orFail().errors())
+                    .contains("its own store");
             assertThat(cli.out("group describe pausing")).contains("The group is paused.");
             assertThat(cli.run("cluster health").output()).contains("Group pausing is paused");
             assertThat(cli.out("group describe --settings pausing"))
