@@ -7,5 +7,6 @@
   <p class="schema muted">
     @if(!schema.id().isEmpty())Schema ${schema.id()}@endif@if(schema.subject() != null) · <a href="${SchemaPages.link(schema.subject(), schema.version())}">${schema.subject()}, version ${schema.version()}</a>@endif
     @if(schema.problem() != null)<span class="badge warn">Not decoded</span> ${schema.problem()}@endif
+    @if(schema.ambiguity() != null)<span class="badge warn">Ambiguous</span> ${schema.ambiguity()}@endif
   </p>
 @endif

@@ -193,6 +193,25 @@ class SchemasTest {
     }
 
     @Test
+    void aNestedMessageThatFitsTwoTypesIsReported() throws IOException {
+        String schema = """
+                syntax = "proto3";
+                message M { map<string, string> tags = 1; message A { int32 a = 1; } message B { int32 b = 1; } }
+                """;
+        pipe(schema, "schema register nested-value - --type protobuf").ok();
+        pipe("{\"b\": 1}", "produce nested --encode --message M.B").ok();
+        pipe("{\"a\": 2}\n{\"a\": 3}", "produce nested --encode --message M.A").ok();
+
+        Run read = run("consume nested --from-beginning -e --decode");
+        assertThat(read.ok().lines()).containsExactly("{\"b\":1}", "{\"a\":2}", "{\"a\":3}");
+        assertThat(read.err()).contains("offset 1 of nested-0").containsOnlyOnce("a M.A, but may also be a M.B");
+        assertThat(logIn(consolePort, "admin", "secret")
+                        .get("/topics/nested/records")
+                        .body())
+                .contains("Ambiguous", "may also be a M.B");
+    }
+
+    @Test
     void theConsoleDecodesSearchesComparesAndRegisters() throws IOException {
         Visitor console = logIn(consolePort, "admin", "secret");
         console.submit("/schemas", form("orders-value", record("Order", ITEM, COUNT)));

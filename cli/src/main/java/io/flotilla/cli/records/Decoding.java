@@ -14,6 +14,8 @@ import io.flotilla.wire.record.Record;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class Decoding {
 
     private final Decoder decoder;
     private final Consumer<String> warnings;
+    private final Set<String> ambiguities = new HashSet<>();
     private long failures;
 
     Decoding(RegistryClient registry, String context, Consumer<String> warnings) {
@@ -48,6 +51,11 @@ final class Decoding {
             if (failures == MAX_WARNINGS) {
                 warnings.accept("further failures are not reported; --json gives each one's reason");
             }
+        }
+        String ambiguity = decoded == null ? null : decoded.ambiguity();
+        if (ambiguity != null && ambiguities.size() < MAX_WARNINGS && ambiguities.add(ambiguity)) {
+            warnings.accept(Escapes.line("the %s at offset %d of %s is ambiguous, as later ones may be: %s"
+                    .formatted(isKey ? "key" : "value", record.offset(), partition, ambiguity)));
         }
         return decoded;
     }

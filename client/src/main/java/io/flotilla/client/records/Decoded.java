@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param schemaId a number or a GUID; empty for a layout that needs no registry
  * @param subject null if it is unknown
  * @param version the schema's version in that subject
+ * @param ambiguity why {@code json} may show the wrong type; nearly always null
  */
 @NullMarked
 public record Decoded(
@@ -16,4 +17,11 @@ public record Decoded(
         @Nullable String subject,
         int version,
         @Nullable String json,
-        @Nullable String problem) {}
+        @Nullable String problem,
+        @Nullable String ambiguity) {
+    /** For a result whose type is certain. */
+    public Decoded(
+            String schemaId, @Nullable String subject, int version, @Nullable String json, @Nullable String problem) {
+        this(schemaId, subject, version, json, problem, null);
+    }
+}

@@ -28,7 +28,8 @@ public record Excerpt(byte[] head, int size, @Nullable Origin schema) {
             @Nullable String subject,
             int version,
             int storedBytes,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            @Nullable String ambiguity) {}
 
     /** Copies at most {@code maxBytes}; returns null for null. */
     public static @Nullable Excerpt of(@Nullable ByteBuf bytes, @Nullable Decoded decoded, int maxBytes) {
@@ -46,7 +47,8 @@ public record Excerpt(byte[] head, int size, @Nullable Origin schema) {
                         decoded.subject(),
                         decoded.version(),
                         bytes.readableBytes(),
-                        decoded.problem());
+                        decoded.problem(),
+                        decoded.ambiguity());
         return new Excerpt(ByteBufUtil.getBytes(shown, shown.readerIndex(), Math.min(size, maxBytes)), size, origin);
     }
 

@@ -31,7 +31,8 @@ public record RegistryDecoder(RecordDecoder schemas, String context) implements 
                 schema == null ? null : schema.subject(),
                 schema == null ? 0 : schema.version(),
                 result.json(),
-                result.problem());
+                result.problem(),
+                result.ambiguity());
     }
 
     static @Nullable ByteBuffer header(boolean isKey, List<RecordHeader> headers) {

@@ -50,12 +50,14 @@ public final class RecordDecoder {
      *
      * @param id the id or GUID that the record names
      * @param schema null if the lookup failed
+     * @param ambiguity see {@link Schema#ambiguity}
      */
     public record Result(
             String id,
             @Nullable SchemaVersion schema,
             @Nullable String json,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            @Nullable String ambiguity) {}
 
     public RecordDecoder(RegistryClient registry, SchemaLimits limits) {
         this.registry = registry;
@@ -99,7 +101,7 @@ public final class RecordDecoder {
                 misses.put(key, problem);
             }
         }
-        return new Result(name(key.id()), null, null, problem);
+        return new Result(name(key.id()), null, null, problem, null);
     }
 
     /** Small numbers in eight bytes look like id 0, which registries do not assign. */
@@ -113,9 +115,14 @@ public final class RecordDecoder {
                 ? name(key.id())
                 : Integer.toString(known.version().id());
         try {
-            return new Result(id, known.version(), known.schema().decode(payload), null);
+            return new Result(
+                    id,
+                    known.version(),
+                    known.schema().decode(payload),
+                    null,
+                    known.schema().ambiguity(payload));
         } catch (InvalidDataException e) {
-            return new Result(id, known.version(), null, String.valueOf(e.getMessage()));
+            return new Result(id, known.version(), null, String.valueOf(e.getMessage()), null);
         }
     }
 

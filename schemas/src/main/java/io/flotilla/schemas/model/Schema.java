@@ -47,6 +47,11 @@ public interface Schema {
     /** Returns the payload as one line of JSON. */
     String decode(ByteBuffer payload) throws InvalidDataException;
 
+    /** Says why {@link #decode} may take the payload for another type than its writer meant; null if the type is certain. */
+    default @Nullable String ambiguity(ByteBuffer payload) throws InvalidDataException {
+        return null;
+    }
+
     /** Returns a new reader of payloads as typed values. Creating one takes work, so use it for many payloads. */
     TypedReader typedReader();
 

@@ -137,6 +137,18 @@ public final class ProtobufSchema implements Schema {
         return print(toMessage(read(payload)));
     }
 
+    @Override
+    public @Nullable String ambiguity(ByteBuffer payload) throws InvalidDataException {
+        if (payload.hasRemaining() && payload.get(payload.position()) == 0) {
+            return null; // The file's first message, as in most records, needs no second pass.
+        }
+        Checked checked = read(payload);
+        return checked.otherType() == null
+                ? null
+                : "it is shown as a " + checked.type().getFullName() + ", but may also be a "
+                        + checked.otherType().getFullName() + "; declare nested messages before map fields";
+    }
+
     String print(Message message) throws InvalidDataException {
         return JsonDecoder.print(message, types, limits);
     }
