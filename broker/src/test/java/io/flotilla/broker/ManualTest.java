@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -26,6 +27,7 @@ class ManualTest {
     private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern LAST_CELL = Pattern.compile("(?m)\\| ([^|\\n]*) \\|$");
     private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
 
     static List<Path> pages() throws IOException {
@@ -60,6 +62,36 @@ class ManualTest {
                         .contains(fileAndAnchor[1]);
             }
         }
+    }
+
+    @Test
+    void everyGuaranteeNamesTestsThatExist() throws IOException {
+        List<Path> sources = testSources();
+        List<String> lastCells = find(LAST_CELL, DOCS.resolve("start/guarantees.md"));
+        assertThat(lastCells)
+                .filteredOn(cell -> !cell.equals("Test"))
+                .isNotEmpty()
+                .allSatisfy(cell -> {
+                    for (String test : cell.replace("`", "").split(", ", -1)) {
+                        assertThat(sources.stream().anyMatch(file -> file.endsWith(test + ".java")))
+                                .as("a test named %s exists", test)
+                                .isTrue();
+                    }
+                });
+    }
+
+    private static List<Path> testSources() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        try (Stream<Path> modules = Files.list(Path.of(".."))) {
+            for (Path root : modules.map(module -> module.resolve("src/test/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                try (Stream<Path> files = Files.walk(root)) {
+                    files.forEach(sources::add);
+                }
+            }
+        }
+        return sources;
     }
 
     @Test
