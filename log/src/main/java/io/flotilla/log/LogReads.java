@@ -156,6 +156,7 @@ final class LogReads {
                 wanted.atLeastOne(),
                 wanted.content(),
                 state.termStarts().from(wanted.fromIndex()),
+                wanted.fromFile() && store.recheckMs().getAsLong() > 0,
                 wanted.fromFile() ? checked.of(segment.baseOffset()) : FileRanges.NONE);
         boolean expectedCold = place != null && place.isCold();
         int ofGeneration = log.generation();
@@ -168,11 +169,7 @@ final class LogReads {
                     log.compaction().afterSwap(() -> readAgain(future, read.result(), wanted));
                 } else if (isStill(wanted, ofGeneration)) {
                     learn(wanted, range, read, expectedCold);
-                    if (wanted.fromFile() && isCopyOfWhatMayBeSent(range, request, read)) {
-                        // The copy was for the check. A consumer that is slow to take it would keep it in memory.
-                        readAgain(future, read.result(), wanted);
-                    } else if (read.result() instanceof ReadResult.Batches batches
-                            && hasOnlySkipped(batches, wanted, last)) {
+                    if (read.result() instanceof ReadResult.Batches batches && hasOnlySkipped(batches, wanted, last)) {
                         readAgain(future, batches, after(batches, wanted));
                     } else {
                         future.complete(read.result());
@@ -208,15 +205,6 @@ final class LogReads {
         return !log.isClosed() && wanted.fromIndex() >= log.firstIndex() && ofGeneration == log.generation();
     }
 
-    /** Whether a read has copied what was not known to be good before, and now is. */
-    private boolean isCopyOfWhatMayBeSent(FileRange range, LogReader.Request request, FileRead read) {
-        return !read.holdsFile()
-                && read.result() instanceof ReadResult.Batches batches
-                && batches.bytes().readableBytes() >= LogReader.LEAST_SENT_BYTES
-                && request.checked().endFrom(read.start()) < read.end()
-                && checked.of(range.baseOffset()).endFrom(read.start()) >= read.end();
-    }
-
     private void readAgain(CompletableFuture<ReadResult> future, ReadResult result, Wanted wanted) {
         if (result instanceof ReadResult.Batches batches) {
             batches.bytes().release();
@@ -238,7 +226,7 @@ final class LogReads {
         if (!(read.result() instanceof ReadResult.Batches batches)) {
             return;
         }
-        if (!read.holdsFile()) {
+        if (read.crcChecked()) {
             checked.add(range.baseOffset(), read.start(), read.end());
         }
         if (wanted.withRaftEntries() || read.end() >= range.end() || batches.lastIndex() < batches.firstIndex()) {

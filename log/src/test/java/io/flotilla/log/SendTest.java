@@ -182,6 +182,28 @@ class SendTest {
     }
 
     @Test
+    void readingTheHeadersDoesNotHideThatBytesComeFromTheDisk() throws IOException {
+        sent(0, 4, MAX_BYTES).release();
+        fixture.disk.flip(segment(0), 4L * sizes.get(0) + 1000, 0x10);
+        disk.cold = true;
+        disk.warmsOnRead = true;
+
+        assertThat(send(4, 8, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
+    void aReadThatNeedsACheckReadsOneHeaderAndItsBytesOnce() {
+        sent(0, 4, MAX_BYTES).release();
+        disk.cold = true;
+        disk.reads = 0;
+        sent(4, 8, MAX_BYTES).release();
+        assertThat(disk.reads).isEqualTo(2);
+        assertSends(true, 8, 14, MAX_BYTES); // around a Raft entry
+        closeAll();
+    }
+
+    @Test
     void checkedBytesThatWereReadAheadAreCheckedAgain() throws IOException {
         fixture.disk.flip(segment(0), 5L * sizes.get(0) + 1000, 0x10);
         disk.cold = true;
@@ -331,9 +353,9 @@ class SendTest {
         disk.cold = true;
         int read = 5 * sizes.get(0);
         sent(0, BATCHES, read).release();
-        assertThat(disk.prefetched).hasSize(2);
+        assertThat(disk.prefetched).hasSize(3);
         assertThat(disk.prefetched.get(0)).containsExactly(0L, (long) read);
-        assertThat(disk.prefetched.get(1).get(0)).isEqualTo(read);
+        assertThat(disk.prefetched.get(2).get(0)).isEqualTo(read);
         disk.cold = false;
         disk.prefetched.clear();
         // It was in the system's memory for this reader, but what follows may not be: that is looked at once more.

@@ -33,10 +33,10 @@ public final class JdkFileSystem implements FileSystem {
     private static final Logger LOG = LoggerFactory.getLogger(JdkFileSystem.class);
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path NOWHERE = Path.of("/dev/null");
-    /** Reading from memory is faster than this, in bytes per nanosecond, and begins within {@link #MOST_NANOS_TO_BEGIN}. */
-    private static final double LEAST_SPEED_OF_MEMORY = 0.5;
+    /** Passing cached pages on is faster than this, and an SSD is slower, in bytes per nanosecond. It begins within {@link #MOST_NANOS_TO_BEGIN}. */
+    private static final double LEAST_SPEED_OF_MEMORY = 4;
 
-    private static final long MOST_NANOS_TO_BEGIN = 500_000;
+    private static final long MOST_NANOS_TO_BEGIN = 200_000;
 
     /** Time between two reports that no more files can be opened. */
     private static final long REPORT_NANOS = 10_000_000_000L;

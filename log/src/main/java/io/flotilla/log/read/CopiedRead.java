@@ -25,7 +25,10 @@ final class CopiedRead {
     /** Size of the last piece, the only one that batches are taken from. */
     private int pieceBytes;
 
-    CopiedRead(FileHandle file, FileRange range, LogReader.Request request, ByteBufAllocator allocator) {
+    /** @param fromDisk whether the caller has already waited for the disk */
+    CopiedRead(
+            FileHandle file, FileRange range, LogReader.Request request, ByteBufAllocator allocator, boolean fromDisk) {
+        this.fromDisk = fromDisk;
         this.file = file;
         this.range = range;
         this.request = request;
@@ -62,7 +65,7 @@ final class CopiedRead {
         }
         // Without more to select, what is left of the piece is the beginning of a batch that is over the limit.
         boolean cut = position < range.end() ? !selection.isComplete() : range.closed();
-        return new FileRead(selection.toResult(cut), start, position, fromDisk, false);
+        return new FileRead(selection.toResult(cut), start, position, fromDisk, true);
     }
 
     /** Takes what is wanted of one more piece; says what is wrong with what stands at the position, or null. */

@@ -3,7 +3,6 @@ package io.flotilla.log.read;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.model.ReadResult;
-import io.flotilla.log.segment.BatchFileScan;
 import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.Places;
@@ -40,9 +39,10 @@ final class FileSelection {
      * Walks the headers from the one found on.
      *
      * @param firstIndex index of the first entry of the batch found
+     * @param cachedEnd how far the file is known to be in the page cache
      * @return null if this is no case for sending from the file
      */
-    FileRead take(BatchHeaders headers, long firstIndex) throws IOException {
+    FileRead take(BatchHeaders headers, long firstIndex, long cachedEnd) throws IOException {
         RecordBatch batch = headers.batch();
         Places places = new Places(firstIndex, batch.baseOffset(), request.terms());
         long start = headers.position();
@@ -77,9 +77,7 @@ final class FileSelection {
         if (selection.bytes() < LogReader.LEAST_SENT_BYTES) {
             return null;
         }
-        boolean fromDisk = file.prefetch(start, end - start);
-        // The earlier check was of the page cache, which has lost these bytes since.
-        if (fromDisk && new BatchFileScan(file, start, end).run(intact -> null) != null) {
+        if (end > cachedEnd && file.prefetch(cachedEnd, end - cachedEnd)) {
             return null;
         }
         ReadResult result = new ReadResult.Batches(
@@ -87,7 +85,7 @@ final class FileSelection {
                 selection.firstIndex(),
                 selection.passedIndex(),
                 selection.isFull() || range.closed() && end == range.end());
-        return new FileRead(result, start, end, fromDisk, true);
+        return new FileRead(result, start, end, false, false);
     }
 
     /** Where something comes before the damage it is read as what was not checked. */

@@ -1,5 +1,6 @@
 package io.flotilla.log.read;
 
+import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;
@@ -11,6 +12,7 @@ import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.Selection;
 import io.flotilla.wire.record.RecordBatch;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.util.List;
@@ -52,7 +54,8 @@ public final class LogReader {
      * @param fromIndex index of the first entry wanted
      * @param lastIndex read no batch that ends after this
      * @param terms the term at {@code fromIndex} and those that begin after it
-     * @param checked where the file is known to be as it was written: what is read there may be sent from it
+     * @param fromFile whether the bytes may stay in the file, to be sent from there
+     * @param checked where the file is known to be as it was written: what is sent from there needs no CRC check
      */
     public record Request(
             long offset,
@@ -63,6 +66,7 @@ public final class LogReader {
             boolean atLeastOne,
             Selection.Content content,
             List<TermStart> terms,
+            boolean fromFile,
             FileRanges checked) {
         Selection selection() {
             return new Selection(fromIndex, lastIndex, maxBytes, atLeastOne, content);
@@ -79,6 +83,7 @@ public final class LogReader {
                     atLeastOne,
                     content,
                     terms,
+                    false,
                     FileRanges.NONE);
         }
     }
@@ -125,6 +130,11 @@ public final class LogReader {
         long start = range.start() == FileRange.UNKNOWN
                 ? lookup.positionBefore(file, range, request.offset())
                 : range.start();
+        // An earlier check holds only for pages that stayed cached. Ask first: reading the headers would bring the
+        // others back.
+        long cachedEnd = Math.min(
+                Math.min(request.checked().endFrom(start), range.end()), start + Math.max(0, request.maxBytes()));
+        boolean fromDisk = cachedEnd > start && file.prefetch(start, cachedEnd - start);
         BatchHeaders headers = new BatchHeaders(file, start, range.end());
         if (!find(headers, request, start == 0 ? range.baseOffset() : UNKNOWN_OFFSET)) {
             return FileRead.damaged(range, headers.position(), problem(headers, request));
@@ -134,14 +144,43 @@ public final class LogReader {
         long firstOffset = first.baseOffset();
         long index = first.isRaftEntry() ? request.fromIndex() : request.fromIndex() - (request.offset() - firstOffset);
         long checkedEnd = request.checked().endFrom(position);
-        if (checkedEnd > position) {
-            FileRead sent = new FileSelection(file, range, request, checkedEnd).take(headers, index);
+        if (checkedEnd > position && !fromDisk) {
+            FileRead sent = new FileSelection(file, range, request, checkedEnd).take(headers, index, cachedEnd);
             if (sent != null) {
                 return sent;
             }
         }
-        CopiedRead copied = new CopiedRead(file, range, request, allocator);
-        return copied.take(position, firstOffset, index);
+        FileRead copied = new CopiedRead(file, range, request, allocator, fromDisk).take(position, firstOffset, index);
+        return request.fromFile() ? leaveInFile(copied, file, range, request, index) : copied;
+    }
+
+    /** Drops a large copy that has served for the check. A slow consumer would keep it in memory. */
+    private static FileRead leaveInFile(FileRead copied, FileHandle file, FileRange range, Request request, long index)
+            throws IOException {
+        if (!(copied.result() instanceof ReadResult.Batches copy)
+                || copy.bytes().readableBytes() < LEAST_SENT_BYTES) {
+            return copied;
+        }
+        try {
+            long length = copied.end() - copied.start();
+            if (copy.bytes().readableBytes() == length) {
+                ByteBuf inFile = FileBytes.of(file, copied.start(), length);
+                return copied.with(new ReadResult.Batches(inFile, copy.firstIndex(), copy.lastIndex(), copy.full()));
+            }
+            // The read skipped some batches, so the headers must say where the others are.
+            BatchHeaders headers = new BatchHeaders(file, copied.start(), copied.end());
+            FileRead sent = headers.next()
+                    ? new FileSelection(file, range, request, copied.end()).take(headers, index, copied.end())
+                    : null;
+            if (sent != null && sent.result() instanceof ReadResult.Batches parts) {
+                return copied.with(
+                        new ReadResult.Batches(parts.bytes(), parts.firstIndex(), parts.lastIndex(), copy.full()));
+            }
+            copy.bytes().retain();
+            return copied;
+        } finally {
+            copy.bytes().release();
+        }
     }
 
     /** Walks to the batch that holds what is wanted; false where there is none, or a batch stands in a wrong place. */

@@ -1,6 +1,7 @@
 package io.flotilla.log.fs;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,10 @@ public final class CountingFiles extends WrappedFileSystem {
     public int mostOpen;
     /** Whether reads have to wait for the disk. */
     public boolean cold;
+    /** Whether the first read brings the whole file into the page cache, as the kernel's read-ahead may. */
+    public boolean warmsOnRead;
+
+    public int reads;
     /** Done after a file was opened, before the caller has it. */
     public Runnable afterOpen = () -> {};
 
@@ -46,6 +51,13 @@ public final class CountingFiles extends WrappedFileSystem {
 
         Counted(FileHandle handle) {
             super(handle);
+        }
+
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+            reads++;
+            cold &= !warmsOnRead;
+            return handle.read(target, position);
         }
 
         @Override

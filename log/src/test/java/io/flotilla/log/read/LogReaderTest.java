@@ -48,7 +48,16 @@ class LogReaderTest {
         UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
         LogReader reader = new LogReader(files, patched, allocator, new IndexLookup(patched, 4096));
         LogReader.Request request = new LogReader.Request(
-                0, 0, 1, 100, size, true, Selection.Content.BATCHES, List.of(new TermStart(1, 1, 0)), FileRanges.NONE);
+                0,
+                0,
+                1,
+                100,
+                size,
+                true,
+                Selection.Content.BATCHES,
+                List.of(new TermStart(1, 1, 0)),
+                false,
+                FileRanges.NONE);
 
         ReadResult.Batches read =
                 (ReadResult.Batches) reader.read(new FileRange(directory, 0, 0, 100L * size, true), request)
@@ -90,6 +99,7 @@ class LogReaderTest {
                         true,
                         Selection.Content.BATCHES,
                         List.of(new TermStart(1, 1, 0)),
+                        false,
                         FileRanges.NONE);
                 ReadResult.Batches read =
                         (ReadResult.Batches) reader.read(range, request).result();
