@@ -4,6 +4,7 @@ api 32076 DescribeBackup versions 0 flexible 0+
 request
   spotCheck        bool tag 0      # first look for a few saved objects in the store, for up to a second
   onlyAlerts       bool tag 1      # leave out lags, topics and partitions
+  onlyConfirmed    bool tag 2      # leave out partitions whose leadership no majority confirms
 response
   errorCode        int16
   hasStore         bool

@@ -255,6 +255,11 @@ public final class Broker {
     private void register() {
         registration.ask().thenAccept(cluster -> {
             LOG.info("Broker {} is registered in cluster {}", config.nodeId(), cluster.id());
+            if (cluster.foundingId() == null && config.get(BrokerProperties.CLUSTER_ID) != null) {
+                LOG.warn(
+                        "Remove cluster.id (CLUSTER_ID in a container); the cluster keeps its id. With it, voters on empty disks"
+                                + " could found a second cluster that this one cannot tell from itself");
+            }
             parts.joinCluster(cluster);
             parts.metadata().subscribe(this::apply);
             readiness.registered();

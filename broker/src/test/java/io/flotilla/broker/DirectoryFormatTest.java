@@ -13,9 +13,12 @@ import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +53,27 @@ class DirectoryFormatTest {
         assertThat(data.toFile().list()).containsExactly(MetaProperties.FILE);
     }
 
+    @Test
+    void aConfiguredClusterIdWithoutAFoundingIdGetsAWarning() throws Exception {
+        assertThat(logOfOneStart(config())).noneMatch(line -> line.contains("Remove cluster.id"));
+
+        assertThat(logOfOneStart(config(Map.of("cluster.id", stored().clusterId()))))
+                .anyMatch(line -> line.contains("Remove cluster.id"));
+    }
+
+    private List<String> logOfOneStart(BrokerConfig config) throws Exception {
+        try (LoggedLines log = new LoggedLines(Broker.class)) {
+            Broker broker = Broker.start(config);
+            try {
+                broker.ready().get(60, TimeUnit.SECONDS);
+                Await.until("the cluster id is recorded", () -> stored().clusterId() != null);
+            } finally {
+                broker.shutdown();
+            }
+            return log.lines();
+        }
+    }
+
     private MetaProperties stored() {
         try {
             return MetaProperties.read(new JdkFileSystem(), data).orElseThrow();
@@ -59,11 +83,17 @@ class DirectoryFormatTest {
     }
 
     private BrokerConfig config() {
-        return BrokerConfig.of(Map.of(
+        return config(Map.of());
+    }
+
+    private BrokerConfig config(Map<String, String> more) {
+        Map<String, String> properties = new HashMap<>(more);
+        properties.putAll(Map.of(
                 "node.id", "1",
                 "listeners", "PLAINTEXT://127.0.0.1:0",
                 "advertised.listeners", "PLAINTEXT://127.0.0.1:9092",
                 "metrics.listener", "127.0.0.1:0",
                 "log.dirs", data.toString()));
+        return BrokerConfig.of(properties);
     }
 }

@@ -101,6 +101,26 @@ class BackupCommandsTest extends CommandFixture {
     }
 
     @Test
+    void restoringAnOutsideRegistrysTopicWarnsOfReusedIds() throws Exception {
+        String store = Files.createDirectory(dir.resolve("store")).toUri().toString();
+        var properties = Map.of(
+                "remote.log.storage.system.enable",
+                "true",
+                "remote.storage.url",
+                store,
+                "remote.storage.backup.interval.ms",
+                "50");
+        cluster = new ConsoleFixture(Files.createDirectory(dir.resolve("lost")), false, properties);
+        output("topic create _schemas -p 1 -c cleanup.policy=compact");
+        produce("_schemas");
+        awaitCaughtUp();
+        cluster.close();
+
+        cluster = new ConsoleFixture(Files.createDirectory(dir.resolve("new")), false, properties);
+        assertThat(output("cluster restore") + err()).contains("An outside registry may reuse");
+    }
+
+    @Test
     void aClusterWithoutAStoreSaysWhatToSet() throws Exception {
         cluster = new ConsoleFixture(dir, false);
         assertThat(output("backup status")).contains("remote.storage.url");

@@ -169,7 +169,12 @@ class OAuthCommandsTest extends CommandFixture {
         run(0, "profile show work");
 
         run(0, "profile create work --force" + config(PERSON));
+        assertThat(issuer.posted).singleElement().asString().contains("/revoke");
         assertThat(run(1, "acl list --profile work")).contains("is not logged in");
+
+        run(0, "profile login work");
+        run(0, "profile delete work");
+        assertThat(issuer.posted).singleElement().asString().contains("/revoke");
     }
 
     @Test

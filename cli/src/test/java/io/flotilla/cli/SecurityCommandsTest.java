@@ -123,6 +123,7 @@ class SecurityCommandsTest extends CommandFixture {
         prints("GROUP", "group list", login("bob", "second"));
         fails("the password is wrong", "topic list", login("bob", "first"));
         prints("Deleted user bob", "user delete bob");
+        assertThat(err()).contains("open connections keep their rights");
         fails("there is no user bob", "user delete bob");
     }
 
@@ -177,6 +178,8 @@ class SecurityCommandsTest extends CommandFixture {
         prints("DENY", "acl create --user bob --topic orders --operation all --deny");
         prints("PREFIXED", "acl list --topic orders");
         assertThat(out().lines()).hasSize(4);
+        prints("allowed", "acl explain --topic * --operation read");
+        assertThat(err()).contains("only wildcard ACLs");
         prints("READ", "acl delete --user bob");
         prints("DENY", "acl list");
         assertThat(out().lines()).hasSize(2);

@@ -144,13 +144,37 @@ class RescueTest {
     }
 
     @Test
-    void aBackupThatEndsWithTheDefaultExpiresUnderTheNextLeader() {
+    void aBackupThatNoLeaderEndedIsReportedUntilTheTopicDecides() {
+        writeUnderTheDefault();
+        backup.store.fail(1);
+        setDefault("log.backup.enable", false);
+        restartLeader();
+        backup.store.heal();
+        for (int i = 0; i < 60 && status().alerts().isEmpty(); i++) {
+            run(1_000);
+        }
+
+        assertThat(stored()).containsAll(objects);
+        assertThat(status().alerts()).singleElement().asString().contains("BACKUP_STOPPED", BackupCluster.PARTITION);
+
+        backup.tier.set(Map.of("backup.enable", "false"));
+        run(DELAY_MS + 4_000);
+        assertThat(status().alerts()).isEmpty();
+        assertThat(stored()).doesNotContainAnyElementsOf(objects);
+    }
+
+    private void writeUnderTheDefault() {
         write(false);
         setDefault("log.backup.enable", true);
         var unset = new IncrementalAlterConfigsRequest.Config("backup.enable", (byte) 1, null);
         var topic = new IncrementalAlterConfigsRequest.Resource((byte) 2, BackupCluster.TOPIC, List.of(unset));
         cluster.call(
                 1, new IncrementalAlterConfigsRequest(List.of(topic), false), IncrementalAlterConfigsResponse.class);
+    }
+
+    @Test
+    void aBackupThatEndsWithTheDefaultExpiresUnderTheNextLeader() {
+        writeUnderTheDefault();
         setDefault("log.backup.enable", false);
         run(1_000);
         restartLeader();

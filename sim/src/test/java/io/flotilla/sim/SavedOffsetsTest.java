@@ -6,6 +6,8 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.Variant;
+import io.flotilla.wire.message.DescribeBackupRequest;
+import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
@@ -72,6 +74,21 @@ class SavedOffsetsTest {
                 .flatMap(folder -> folder.saved().offsets().stream())
                 .flatMap(offset -> Stream.of(offset.offset(), offset.rewind()))
                 .toList();
+    }
+
+    @Test
+    void aLeaderThatIsCutOffVouchesForNoRecords() {
+        int leader = cluster.leaderOf("input-0");
+        var survey = DescribeBackupRequest.builder().onlyConfirmed(true).build();
+        assertThat(cluster.call(leader, survey, DescribeBackupResponse.class).partitions())
+                .hasSize(1);
+
+        // Outlasts the lease of that confirmation.
+        cluster.run(2_000);
+        output.isolate(leader);
+
+        assertThat(cluster.call(leader, survey, DescribeBackupResponse.class).partitions())
+                .isEmpty();
     }
 
     @Test

@@ -137,6 +137,7 @@ public final class ClusterClock implements Clock {
         long clusterMs = clusterOriginMs + monotonicMs;
         if (majorityMs.isPresent()) {
             clusterMs = isTolerable(own.systemMs() - majorityMs.getAsLong()) ? own.systemMs() : majorityMs.getAsLong();
+            warnOfJump(clusterMs - clusterOriginMs - monotonicMs);
             confirmed = true;
         } else if (!confirmed && !samples.isEmpty()) {
             clusterMs = clocks.confirmedMs().orElseGet(clocks::cautiousMs);
@@ -157,6 +158,16 @@ public final class ClusterClock implements Clock {
             }
         }
         return publish(new Check(own.systemMs(), skewMs, problem));
+    }
+
+    /** The time may move by the tolerance on each side of the median without any clock jumping. */
+    private void warnOfJump(long jumpMs) {
+        if (confirmed && Math.abs(jumpMs) > 2 * ClockComparison.TOLERANCE_MS) {
+            LOG.warn(
+                    "The cluster's time jumped {} {} with most system clocks. Retention and expiry follow it; if it is wrong, correct the clocks now",
+                    amount(jumpMs),
+                    jumpMs > 0 ? "forward" : "back");
+        }
     }
 
     private Check publish(Check check) {
@@ -195,13 +206,15 @@ public final class ClusterClock implements Clock {
     }
 
     private String describe(long skewMs, String reference) {
-        double seconds = Math.abs(skewMs) / 1e3;
-        String amount = Math.round(seconds) + " s";
+        return "the clock of broker " + nodeId + " is " + amount(skewMs) + (skewMs > 0 ? " ahead of " : " behind ")
+                + reference;
+    }
+
+    private static String amount(long ms) {
+        double seconds = Math.abs(ms) / 1e3;
         if (seconds >= 2 * 86_400) {
-            amount = Math.round(seconds / 86_400) + " days";
-        } else if (seconds >= 2 * 60) {
-            amount = Math.round(seconds / 60) + " min";
+            return Math.round(seconds / 86_400) + " days";
         }
-        return "the clock of broker " + nodeId + " is " + amount + (skewMs > 0 ? " ahead of " : " behind ") + reference;
+        return seconds >= 2 * 60 ? Math.round(seconds / 60) + " min" : Math.round(seconds) + " s";
     }
 }

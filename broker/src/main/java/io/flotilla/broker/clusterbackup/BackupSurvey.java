@@ -36,12 +36,12 @@ record BackupSurvey(BackupContext context, ControllerClient brokers) {
         return brokers.<DescribeBackupResponse>askBroker(
                         broker,
                         ApiKey.DESCRIBE_BACKUP,
-                        DescribeBackupRequest.builder().build())
+                        DescribeBackupRequest.builder().onlyConfirmed(true).build())
                 .exceptionally(unreachable -> DescribeBackupResponse.builder().build());
     }
 
     private UnsavedRecords combine(List<DescribeBackupResponse> answers, long askedMs) {
-        // A deposed leader may answer beside its successor.
+        // A leader and its successor may both answer.
         Map<PartitionId, Range> ranges = new HashMap<>();
         for (DescribeBackupResponse answer : answers) {
             answer.partitions()

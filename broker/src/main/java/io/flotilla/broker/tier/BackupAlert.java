@@ -14,6 +14,7 @@ public record BackupAlert(Kind kind, String partition, String message) {
         BACKUP_LOST,
         BACKUP_FAILING,
         BACKUP_BEHIND,
+        BACKUP_STOPPED,
         STORE_LOST_OBJECTS
     }
 

@@ -206,8 +206,17 @@ final class TieredPartition {
                 uploads.lagMs(),
                 storedBytes + copy.savedBytes(),
                 leader.replica().config().tiering().lagsByChoice() ? 0 : lagMs);
-        alert = loss().or(this::delay);
+        alert = dormant ? stopped() : loss().or(this::delay);
         canSpotCheck = audits.stream().anyMatch(PartitionAudit::canSpotCheck);
+    }
+
+    private Optional<BackupAlert> stopped() {
+        return copy.saved().exists()
+                ? Optional.of(new BackupAlert(
+                        Kind.BACKUP_STOPPED,
+                        leader.replica().name(),
+                        "the store has an old backup, which gets no new records and never expires"))
+                : Optional.empty();
     }
 
     private Optional<BackupAlert> loss() {
@@ -232,6 +241,12 @@ final class TieredPartition {
                 .or(() -> lagMs > services.settings().maxLagMs()
                         ? Optional.of(BackupAlert.behind(name, lagMs))
                         : Optional.empty());
+    }
+
+    /** Empty unless a majority confirms the leader, because a deposed one has not seen its successor's records. */
+    CompletableFuture<Optional<BackupStatus>> confirmedStatus() {
+        return leader.confirm()
+                .handle((confirmed, failure) -> failure == null ? Optional.of(status()) : Optional.empty());
     }
 
     /** How far the partition is saved now. */

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -46,6 +47,7 @@ public final class TieredPartitions {
 
     private volatile Gauges total = Gauges.NONE;
     private volatile List<BackupAlert> alerts = List.of();
+    private List<BackupAlert> dormantAlerts = List.of();
     private int spotChecks;
 
     /** When probes began to fail, in monotonic time; {@code Long.MAX_VALUE} while they succeed. */
@@ -107,14 +109,20 @@ public final class TieredPartitions {
     }
 
     /** Asks each partition led here how far it is saved. Completes on any thread. */
-    public CompletableFuture<List<BackupStatus>> statuses() {
+    public CompletableFuture<List<BackupStatus>> statuses(boolean onlyConfirmed) {
         poll();
-        List<CompletableFuture<BackupStatus>> asked = partitions.values().stream()
+        List<CompletableFuture<Optional<BackupStatus>>> asked = partitions.values().stream()
                 .filter(partition -> partition.leader().isCurrent())
-                .map(partition -> CompletableFuture.supplyAsync(
-                        partition::status, partition.leader().replica().loop()))
+                .map(partition -> partition
+                        .leader()
+                        .replica()
+                        .loop()
+                        .call(() -> onlyConfirmed
+                                ? partition.confirmedStatus()
+                                : CompletableFuture.completedFuture(Optional.of(partition.status()))))
                 .toList();
-        return Futures.all(asked);
+        return Futures.all(asked)
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
     }
 
     private void poll() {
@@ -124,7 +132,7 @@ public final class TieredPartitions {
                 partitions.computeIfAbsent(replica.id(), id -> activate(replica));
             }
         }
-        List<BackupAlert> raised = new ArrayList<>();
+        List<BackupAlert> raised = new ArrayList<>(dormantAlerts);
         Gauges sum = Gauges.NONE;
         for (TieredPartition partition : partitions.values()) {
             ReplicaView replica = partition.leader().replica();
@@ -156,6 +164,9 @@ public final class TieredPartitions {
                 replica.loop().execute(partition::poll);
             }
         }
+        dormantAlerts = dormant.values().stream()
+                .flatMap(partition -> partition.alert().stream())
+                .toList();
     }
 
     /** Asks each partition led here which deletions can be undone. Completes on any thread. */

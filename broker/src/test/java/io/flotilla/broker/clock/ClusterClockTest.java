@@ -2,6 +2,7 @@ package io.flotilla.broker.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.LoggedLines;
 import io.flotilla.broker.env.Clock;
 import java.util.List;
 import java.util.Map;
@@ -100,11 +101,16 @@ class ClusterClockTest {
     }
 
     @Test
-    void aSingleBrokerFollowsItsClockAtOnce() {
+    void aSingleBrokerFollowsItsClockAtOnceAndSaysSo() {
         brokers = Set.of(1);
-        start(1);
-        errorMs[1] = YEAR_MS;
-        assertAllRead(nowMs + YEAR_MS);
+        try (LoggedLines log = new LoggedLines(ClusterClock.class)) {
+            start(1);
+            errorMs[1] = YEAR_MS;
+            assertAllRead(nowMs + YEAR_MS);
+
+            run(60);
+            assertThat(log.lines()).singleElement().asString().contains("jumped 365 days forward");
+        }
     }
 
     @Test

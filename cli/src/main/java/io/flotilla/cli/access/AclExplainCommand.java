@@ -131,6 +131,12 @@ final class AclExplainCommand implements Callable<Integer> {
                     because(each.answer())));
             listing.print(out, false);
         }
+        if (all.stream().anyMatch(each -> each.question().resourceName().equals("*"))) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "warning: * checks only wildcard ACLs; other ACLs may decide differently for a single resource");
+        }
         if (who.groupsProblem() != null && !who.groups().isEmpty()) {
             spec.commandLine()
                     .getErr()

@@ -122,6 +122,10 @@ public final class UserCommand implements Runnable {
                 throw new CommandException("there is no user " + name + "; `flotilla user list` shows all users");
             }
             spec.commandLine().getOut().println("Deleted user " + name);
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "The user's open connections keep their rights until you delete the user's ACLs, or deny the user.");
         }
     }
 

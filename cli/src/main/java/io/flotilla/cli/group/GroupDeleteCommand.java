@@ -5,6 +5,7 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.SettingUnits;
@@ -102,6 +103,9 @@ final class GroupDeleteCommand implements Runnable {
                         || (idleTimes.containsKey(group.id())
                                 && idleTimes.get(group.id()).compareTo(minIdle) >= 0))
                 .toList();
+        if (minIdle == null) {
+            warnOfRecentUse(matches, idleTimes);
+        }
         if (matches.isEmpty()) {
             err().println("No group without members matches."
                     + (regex ? " A pattern must match the whole id, as in 'report-.*'." : ""));
@@ -109,6 +113,18 @@ final class GroupDeleteCommand implements Runnable {
             deleteEach(groups, groups.deleteAll(matches, this::printDeleted));
         } else {
             preview(matches, idleTimes);
+        }
+    }
+
+    private void warnOfRecentUse(List<Listed> matches, Map<String, Duration> idleTimes) {
+        List<String> recent = matches.stream()
+                .map(Listed::id)
+                .filter(id -> idleTimes.containsKey(id) && idleTimes.get(id).toHours() < 1)
+                .toList();
+        if (!recent.isEmpty()) {
+            err().println("warning: " + Amounts.count(recent.size(), "group")
+                    + " had a commit or a member in the last hour, such as " + Escapes.line(recent.get(0))
+                    + ". Consumers such as Flink's use a group without being members; --idle 1h spares those groups");
         }
     }
 

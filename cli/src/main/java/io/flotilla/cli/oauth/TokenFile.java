@@ -42,6 +42,10 @@ public final class TokenFile {
         this.lockFile = profile.resolveSibling(profile.getFileName() + ".lock");
     }
 
+    public boolean exists() {
+        return Files.exists(file);
+    }
+
     /** Returns nothing if the file is missing or corrupt; a new login cures both. */
     Optional<Tokens> read() {
         try {
@@ -94,7 +98,7 @@ public final class TokenFile {
 
     /** Removes every trace of a login, for a profile that is deleted or replaced. */
     public void delete() throws IOException {
-        if (Files.exists(file)) {
+        if (exists()) {
             take();
         }
         Files.deleteIfExists(lockFile);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -119,6 +120,17 @@ public final class Profiles {
         }
         new TokenFile(file(name)).delete();
         Files.delete(file(name));
+    }
+
+    /** Logs a profile out, if it is logged in, before it is deleted or replaced. A profile that no longer works only causes a warning. */
+    public void logOut(String name, Consumer<String> warnings) {
+        try {
+            if (new TokenFile(file(name)).exists()) {
+                read(name).personalLogin(warnings).logOut(warnings);
+            }
+        } catch (ConfigException e) {
+            warnings.accept("the refresh token is not revoked. " + e.getMessage());
+        }
     }
 
     public Path file(String name) {

@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
             "Force one surviving replica to lead when a majority of a partition's replicas is lost for good. A corrupt replica"
                     + " keeps the records before the corruption. If no replica has any data, the partition restarts empty.",
             "Without --unsafe --yes it only shows the plan and what is at risk. Records that only the lost replicas had are"
-                    + " gone afterwards, acknowledged or not. A broker may return later on its old disk: start it"
-                    + " while the new leader runs, and it sets the outdated log aside and rejoins."
+                    + " gone afterwards, acknowledged or not. Wipe no disk: a broker may return on its old one, and keeps those"
+                    + " records in a -stray directory. After a recovery of the metadata, start old brokers one at a time while the survivor runs."
         })
 final class RecoverCommand implements Runnable {
     /** How long brokers may take to open their replicas once the metadata is led again. */

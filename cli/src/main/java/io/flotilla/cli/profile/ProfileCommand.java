@@ -123,6 +123,7 @@ public final class ProfileCommand implements Runnable {
     @Command(name = "delete", description = "Delete a profile.")
     void delete(@Parameters(paramLabel = "NAME", description = NAME) String name) throws IOException {
         boolean selected = profiles().selected().equals(name);
+        profiles().logOut(name, this::warn);
         profiles().delete(name);
         out().println("Deleted profile " + name + (selected ? "; no profile is selected now" : ""));
     }

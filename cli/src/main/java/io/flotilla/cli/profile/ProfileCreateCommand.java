@@ -72,6 +72,7 @@ final class ProfileCreateCommand implements Callable<Integer> {
         if (!force && profiles.exists(name)) {
             throw new CommandException("the profile " + name + " exists; add --force to replace it");
         }
+        profiles.logOut(name, warning -> spec.commandLine().getErr().println("warning: " + warning));
         profiles.write(name, properties);
         spec.commandLine().getOut().println("Created profile " + name + " in " + profiles.file(name));
         if (!profiles.current().equals(name)) {

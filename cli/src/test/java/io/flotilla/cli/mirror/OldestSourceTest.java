@@ -64,7 +64,8 @@ class OldestSourceTest extends CommandFixture {
             assertThat(run(1, "mirror check" + direct))
                     .contains("no topic ids", "UNCHECKED: Could not read quotas")
                     .doesNotContain("PROBLEM", "Could not read groups");
-            run(0, "mirror create old --topics orders --groups .* --acls" + here);
+            assertThat(run(0, "mirror create old --topics orders --groups .* --acls" + here))
+                    .contains("no topic ids");
             Await.until("the first record is copied", () -> run(0, "mirror status" + here)
                     .contains("caught up"));
             proxy.versions.put(ApiKey.PRODUCE, 7);

@@ -19,6 +19,7 @@ final class BackupChecks {
                         Kind.BACKUP_LOST,
                         Kind.BACKUP_FAILING,
                         Kind.BACKUP_BEHIND,
+                        Kind.BACKUP_STOPPED,
                         Kind.STORE_LOST_OBJECTS)
                 .flatMap(kind -> summarize(cluster, kind));
     }

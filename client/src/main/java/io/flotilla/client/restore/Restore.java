@@ -151,6 +151,9 @@ public final class Restore {
             RestoreSchemasResponse response = client.retrying(() -> askRegistry(request));
             if (!response.served() && topic.isPresent()) {
                 awaitLeaders(List.of(restore(topic.get())));
+                warnings.add(
+                        "No broker serves the schema registry, so _schemas returns as a plain topic. An outside registry may reuse"
+                                + " the ids of schemas that the backup lacks, and their records would then decode wrongly");
             }
             warnings.addAll(response.warnings());
             problems.addAll(response.problems());

@@ -47,6 +47,7 @@ final class GroupCommandsTest {
             assertThat(cli.out(delete))
                     .containsPattern("cli-bulk-2 +classic +[0-9]+ s")
                     .doesNotContain("kept", "cli-bulk-3");
+            assertThat(cli.run(delete).errors()).contains("2 groups had a commit or a member in the last hour");
             assertThat(cli.out(delete + " --idle 1h --yes")).isEmpty();
             assertThat(cli.run(delete + " --idle 7 --yes").errors()).contains("with its unit");
             assertThat(cli.run("group delete --yes").exit()).isEqualTo(2);

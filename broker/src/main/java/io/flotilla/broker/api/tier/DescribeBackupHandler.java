@@ -99,8 +99,8 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
         if (state == null || led == null || request.onlyAlerts()) {
             return CompletableFuture.completedFuture(response.build());
         }
-        return CompletableFuture.completedFuture(led)
-                .thenComposeAsync(TieredPartitions::statuses, store.loop())
+        return store.loop()
+                .call(() -> led.statuses(request.onlyConfirmed()))
                 .thenCombine(state.status(), (statuses, rest) -> response.partitions(statuses.stream()
                                 .map(DescribeBackupHandler::partition)
                                 .toList())

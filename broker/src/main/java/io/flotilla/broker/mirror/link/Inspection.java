@@ -23,6 +23,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
@@ -107,6 +108,10 @@ final class Inspection {
             warn(
                     "No topic of the source matches yet. The pattern must match a whole name, and the link's user needs DESCRIBE on the topic");
             return Futures.done();
+        }
+        if (source.topic(topics.get(0)).id().equals(Message.ZERO_UUID)) {
+            warn(
+                    "The source has no topic ids, so the link may not notice a re-created topic. Re-create none while it is mirrored");
         }
         IntFunction<MetadataRequest> rights = version -> MetadataRequest.builder()
                 .topics(topics.stream()
