@@ -109,7 +109,11 @@ public enum Workload {
             "one producer commits transactions of 10 records of 1 KB over 4 partitions, one after another",
             Transactions.METRICS,
             () -> new Transactions(1)),
-    TRANSACTIONS_16("transactions_16", "the same from 16 producers", Transactions.METRICS, () -> new Transactions(16)),
+    TRANSACTIONS_16(
+            "transactions_16",
+            "16 producers commit transactions of 10 records of 1 KB over 4 partitions",
+            Transactions.METRICS,
+            () -> new Transactions(16)),
     SHARE_8(
             "share_8",
             "8 share consumers drain records of 1 KB from 2 partitions",
