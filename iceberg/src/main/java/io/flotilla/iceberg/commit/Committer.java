@@ -136,6 +136,7 @@ public final class Committer {
         if (stopped) {
             throw new CancellationException();
         }
+        SnapshotTime.requireNotAhead(context.clock());
         Tables.Version table = ownership.open();
         known = table.progress();
         return table;

@@ -126,6 +126,19 @@ final class CommitRacesTest {
     }
 
     @Test
+    void aBrokerWhoseClockIsAheadAddsNoSnapshot() throws IOException {
+        clock.skewMs = 86_400_000;
+        Committer committer = commitUpTo(200);
+        committer.step().join();
+        assertThat(rows()).isEqualTo(100);
+        assertThat(committer.status().problem()).contains("clock");
+
+        clock.skewMs = 30_000;
+        committer.step().join();
+        assertThat(rows()).isEqualTo(200);
+    }
+
+    @Test
     void aRollbackIsExportedAgain() throws IOException {
         long first = table().currentSnapshot().snapshotId();
         commitUpTo(200);
