@@ -39,7 +39,7 @@ final class ChaosTest {
 
     @Test
     void disksAreWipedDamagedAndFilled() {
-        survives("disks", "wipe", "flip", "flip-while-down", "fill");
+        survives("disks", "wipe", "roll-back", "flip", "flip-while-down", "fill");
     }
 
     @Test

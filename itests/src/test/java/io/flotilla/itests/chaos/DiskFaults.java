@@ -2,16 +2,17 @@ package io.flotilla.itests.chaos;
 
 import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.ProcessCluster;
+import io.flotilla.itests.harness.TestDirectory;
 import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -47,6 +48,15 @@ public final class DiskFaults {
                 .sorted();
     }
 
+    /** Keeps the directory itself, which is a mount point. */
+    static void deleteEntries(Path directory, String glob) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
+            for (Path entry : entries) {
+                TestDirectory.delete(entry);
+            }
+        }
+    }
+
     /** Somebody fills a broker's disk to the last byte, and makes room again later. */
     record Fill(ProcessCluster cluster, int broker) implements Fault {
         @Override
@@ -76,14 +86,7 @@ public final class DiskFaults {
         @Override
         public String begin() throws Exception {
             cluster.kill(broker);
-            try (Stream<Path> walk = Files.walk(cluster.data(broker))) {
-                List<Path> deepestFirst = walk.sorted(Comparator.reverseOrder())
-                        .filter(path -> !path.equals(cluster.data(broker)))
-                        .toList();
-                for (Path path : deepestFirst) {
-                    Files.delete(path);
-                }
-            }
+            deleteEntries(cluster.data(broker), "*");
             return "wipe the disk of broker " + broker;
         }
 

@@ -18,6 +18,7 @@ public enum FaultKind {
     PART,
     FILL,
     WIPE,
+    ROLL_BACK,
     FLIP,
     FLIP_WHILE_DOWN;
 
@@ -43,6 +44,7 @@ public enum FaultKind {
             case PART -> new NetworkFaults.Part(network, broker, other);
             case FILL -> new DiskFaults.Fill(cluster, broker);
             case WIPE -> new DiskFaults.Wipe(cluster, broker);
+            case ROLL_BACK -> new VolumeRollback(cluster, broker);
             case FLIP -> new DiskFaults.Flip(stage, broker, false);
             case FLIP_WHILE_DOWN -> new DiskFaults.Flip(stage, broker, true);
         };
@@ -50,12 +52,13 @@ public enum FaultKind {
 
     /** Whether a victim's process ends. */
     public boolean restarts() {
-        return Set.of(KILL, KILL_ALL, PAUSE_AND_KILL, WIPE, FLIP_WHILE_DOWN).contains(this);
+        return Set.of(KILL, KILL_ALL, PAUSE_AND_KILL, WIPE, ROLL_BACK, FLIP_WHILE_DOWN)
+                .contains(this);
     }
 
     /** Whether a replica has less afterwards than it had promised to keep. */
     public boolean losesData() {
-        return this == WIPE || flipsBit();
+        return this == WIPE || this == ROLL_BACK || flipsBit();
     }
 
     /** Whether the victim must hold records. */

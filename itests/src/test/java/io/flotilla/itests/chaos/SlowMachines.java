@@ -60,7 +60,7 @@ public final class SlowMachines implements AutoCloseable {
             int id = machines.size() + 1;
             Path link = directory.resolve("link-" + id);
             machines.add(new Machine(
-                    withLibrary(withVariables(site, NO_LEAK_DETECTION), id, directory),
+                    withLibrary(site.withVariables(NO_LEAK_DETECTION), id, directory),
                     control(diskFile(directory, id)),
                     control(link),
                     new ProcessBuilder(at(site, proxy, site.host(), site.port(), innerPort, link))
@@ -97,17 +97,10 @@ public final class SlowMachines implements AutoCloseable {
     }
 
     private static Site withLibrary(Site site, int broker, Path directory) {
-        return withVariables(
-                site,
+        return site.withVariables(
                 "LD_PRELOAD=" + directory.resolve(LIBRARY),
                 "SLOWDISK_DIR=" + ProcessCluster.data(directory, broker),
                 "SLOWDISK_CONTROL=" + diskFile(directory, broker));
-    }
-
-    private static Site withVariables(Site site, String... variables) {
-        List<String> prefix = new ArrayList<>(at(site, "env"));
-        prefix.addAll(List.of(variables));
-        return new Site(site.host(), site.port(), site.metricsPort(), prefix);
     }
 
     private static List<String> at(Site site, Object... words) {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -147,18 +146,11 @@ public final class SeaweedFs implements AutoCloseable {
 
     /** Sites whose environment has the credentials, and keeps the SDK from asking a metadata service for others. */
     public static List<Site> withCredentials(List<Site> sites) {
-        List<String> environment = List.of(
-                "env",
-                "AWS_EC2_METADATA_DISABLED=true",
-                "AWS_ACCESS_KEY_ID=" + ACCESS_KEY,
-                "AWS_SECRET_ACCESS_KEY=" + SECRET_KEY);
         return sites.stream()
-                .map(site -> new Site(
-                        site.host(),
-                        site.port(),
-                        site.metricsPort(),
-                        Stream.concat(site.prefix().stream(), environment.stream())
-                                .toList()))
+                .map(site -> site.withVariables(
+                        "AWS_EC2_METADATA_DISABLED=true",
+                        "AWS_ACCESS_KEY_ID=" + ACCESS_KEY,
+                        "AWS_SECRET_ACCESS_KEY=" + SECRET_KEY))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.flotilla.itests.harness;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,14 @@ public record Site(String host, int port, int metricsPort, List<String> prefix) 
         return IntStream.range(0, count)
                 .mapToObj(i -> new Site("127.0.0.1", ports[i], ports[count + i], List.of()))
                 .toList();
+    }
+
+    /** This site with more environment variables, each as {@code NAME=VALUE}. */
+    public Site withVariables(String... variables) {
+        List<String> words = new ArrayList<>(prefix);
+        words.add("env");
+        words.addAll(List.of(variables));
+        return new Site(host, port, metricsPort, words);
     }
 
     public String address() {

@@ -1,11 +1,13 @@
 package io.flotilla.itests.soak;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.itests.chaos.DiskFaults;
 import io.flotilla.itests.chaos.SlowMachines;
 import io.flotilla.itests.chaos.Switch;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
-import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.SeaweedFs;
@@ -22,7 +24,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Five secured brokers with small disks, a spare one, their object store and a standby cluster, each on a host of its own. One disk is slow.
@@ -30,6 +36,9 @@ import java.util.Map;
  */
 final class Deployment {
     static final int SPARE_BROKER = 6;
+
+    /** Only this broker's clock can jump, because libfaketime slows every reading of a clock. */
+    static final int CLOCK_BROKER = 4;
 
     private static final int VOTERS = 3;
 
@@ -39,8 +48,7 @@ final class Deployment {
     private static final long SLOW_BYTES_PER_SECOND = 2_000_000;
     private static final Duration SLOW_SYNC = Duration.ofMillis(10);
 
-    /** An exit code of {@code cluster health}. */
-    private static final int DEGRADED = 3;
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final int DISK_MB = 128;
     private static final String SEGMENT_BYTES = Integer.toString(128 << 10);
@@ -76,6 +84,7 @@ final class Deployment {
     private final Site standbySite = network.sites().get(SPARE_BROKER);
     private final Certificates certificates;
     private final TokenIssuer issuer;
+    private final ProcessClock clock;
     private final SeaweedFs store;
     private final ProcessCluster primary;
     private final ProcessCluster standby;
@@ -90,9 +99,10 @@ final class Deployment {
         certificates = new Certificates(
                 directory, network.sites().stream().map(Site::host).toList());
         issuer = new TokenIssuer(directory);
+        clock = new ProcessClock(directory.resolve("clock"));
         store = SeaweedFs.start(Files.createDirectory(directory.resolve("store")), Switch.address(0));
         store.createWarehouse();
-        primary = ProcessCluster.stopped(withOneSlowDisk(SeaweedFs.withCredentials(sites())), VOTERS, directory);
+        primary = ProcessCluster.stopped(withSlowDiskAndClock(SeaweedFs.withCredentials(sites())), VOTERS, directory);
         standby = ProcessCluster.stopped(List.of(standbySite), 1, directory.resolve("standby"));
         primary.allowForStart(Load.PATIENCE);
         standby.allowForStart(Load.PATIENCE);
@@ -102,11 +112,12 @@ final class Deployment {
         standbyAdmin = login("standby-admin", standby);
     }
 
-    private List<Site> withOneSlowDisk(List<Site> sites) throws IOException {
+    private List<Site> withSlowDiskAndClock(List<Site> sites) throws IOException {
         List<Site> all = new ArrayList<>(sites);
         Site slow = SlowMachines.withSlowDisk(
                 sites.get(SLOW_BROKER - 1), SLOW_BROKER, directory, SLOW_BYTES_PER_SECOND, SLOW_SYNC);
         all.set(SLOW_BROKER - 1, slow);
+        all.set(CLOCK_BROKER - 1, clock.installAt(sites.get(CLOCK_BROKER - 1)));
         return all;
     }
 
@@ -149,13 +160,10 @@ final class Deployment {
         properties.putAll(store.brokerProperties("primary"));
         properties.put("console.listener", site.host() + ":" + ConsoleLoad.PORT);
         properties.put("schema.registry.listener", site.host() + ":8081");
-        // The previous release refuses properties that it does not know.
-        if (release.equals(Release.PRESENT)) {
-            properties.put("sasl.enabled.mechanisms", Login.MECHANISM + "," + TokenIssuer.MECHANISM);
-            properties.putAll(issuer.brokerProperties());
-            properties.putAll(store.catalogProperties());
-            properties.putAll(ICEBERG);
-        }
+        properties.put("sasl.enabled.mechanisms", Login.MECHANISM + "," + TokenIssuer.MECHANISM);
+        properties.putAll(issuer.brokerProperties());
+        properties.putAll(store.catalogProperties());
+        properties.putAll(ICEBERG);
         releases.put(id, release);
         primary.startBroker(id, release, properties);
     }
@@ -180,16 +188,38 @@ final class Deployment {
     /** Waits until all replicas are equal, and the cluster is healthy. */
     void awaitRepaired() {
         admin.retry("partition verify --all");
-        admin.retryUntil("cluster health", health -> health.exit() == 0 || warnsOnlyOfTheSlowDisk(health));
+        awaitHealth(findings -> findings.allMatch(Deployment::isTolerated));
     }
 
-    /** Copying replicas can saturate that disk, and the warning then stays for up to 16 minutes. */
-    private static boolean warnsOnlyOfTheSlowDisk(Command.Result health) {
-        List<String> warnings =
-                health.lines().stream().filter(line -> line.contains("WARNING")).toList();
-        return health.exit() == DEGRADED
-                && warnings.size() == 1
-                && warnings.get(0).contains(" of broker " + SLOW_BROKER + " is much slower");
+    /** Waits until {@code cluster health} has a finding of this kind about a broker. */
+    void awaitFinding(String kind, int broker) {
+        awaitHealth(findings -> findings.anyMatch(finding -> isAbout(finding, kind, broker)));
+    }
+
+    private void awaitHealth(Predicate<Stream<JsonNode>> condition) {
+        admin.retryUntil("cluster health --json", health -> {
+            try {
+                JsonNode findings = JSON.readTree(health.output()).path("findings");
+                return findings.isArray() && condition.test(StreamSupport.stream(findings.spliterator(), false));
+            } catch (JsonProcessingException e) {
+                throw new AssertionError(health.output(), e);
+            }
+        });
+    }
+
+    /**
+     * Two warnings outlast the patience. Copying replicas can saturate the slow disk, which then counts as slow for up to 16 minutes. An
+     * upkeep that has met two outages of the store retries after 5 minutes.
+     */
+    private static boolean isTolerated(JsonNode finding) {
+        return finding.get("severity").asText().equals("info")
+                || isAbout(finding, "disk_slow", SLOW_BROKER)
+                || finding.get("kind").asText().equals("table_upkeep_delayed");
+    }
+
+    private static boolean isAbout(JsonNode finding, String kind, int broker) {
+        return finding.get("kind").asText().equals(kind)
+                && finding.get("message").asText().toLowerCase(Locale.ROOT).contains("broker " + broker + " ");
     }
 
     /** The hosts of the primary cluster's brokers, the spare one included. */
@@ -207,6 +237,10 @@ final class Deployment {
 
     Certificates certificates() {
         return certificates;
+    }
+
+    ProcessClock clock() {
+        return clock;
     }
 
     TokenIssuer issuer() {

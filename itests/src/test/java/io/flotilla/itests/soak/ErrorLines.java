@@ -17,11 +17,16 @@ final class ErrorLines {
 
     private static final List<String> OF_CORRUPTION = List.of("found corruption", "is corrupt");
 
-    /** Parts of the errors that a fault may cause. Kills, pauses, network faults and outages of the store explain none. */
+    /** Parts of the errors that a fault may cause. Kills, pauses, network faults, clock jumps and outages of the store explain none. */
     private static final Map<FaultKind, List<String>> EXPLAINED = Map.of(
-            FaultKind.FILL, List.of("No space left on device", "Disk full", " is full"),
-            FaultKind.FLIP, OF_CORRUPTION,
-            FaultKind.FLIP_WHILE_DOWN, OF_CORRUPTION);
+            FaultKind.FILL,
+            List.of("No space left on device", "Disk full", " is full"),
+            FaultKind.ROLL_BACK,
+            List.of("has been rolled back"),
+            FaultKind.FLIP,
+            OF_CORRUPTION,
+            FaultKind.FLIP_WHILE_DOWN,
+            OF_CORRUPTION);
 
     private record Allowance(int broker, String part) {}
 

@@ -28,9 +28,10 @@ final class EverythingTest {
     void everyFeatureSurvivesEveryFault() throws IOException {
         Sandbox.assumeWorks();
         SlowMachines.assumeWorks();
+        ProcessClock.assumeWorks();
         SeaweedFs.assumeInstalled();
         assumeTrue(Command.of("kcat", "-V").works(), "kcat is not installed");
-        Release previous = Release.build(Release.THIRD_COMMIT);
+        Release previous = Release.build(Release.FOURTH_COMMIT);
         Path directory = TestDirectory.empty("everything");
         System.out.println("Follow the run in " + directory.resolve(Journal.FILE));
 

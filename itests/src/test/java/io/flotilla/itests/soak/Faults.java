@@ -22,6 +22,10 @@ final class Faults {
     private static final int MIN_HOLD_MS = 2_000;
 
     private static final int MAX_HOLD_MS = 13_000;
+
+    /** Beyond the topics' retention, and within the 15 minutes that S3 tolerates. */
+    private static final Duration CLOCK_JUMP = Duration.ofMinutes(12);
+
     private static final String EXPIRY = "flotilla_tls_certificate_expiry_timestamp_seconds";
 
     private final Journal journal;
@@ -32,6 +36,7 @@ final class Faults {
     private final ErrorLines errors;
     private final ErrorLines standbyErrors;
     private List<Integer> spared = List.of();
+    private Duration clockOffset = CLOCK_JUMP.negated();
 
     Faults(Journal journal, Deployment deployment, Loads loads, Random random) {
         this.journal = journal;
@@ -60,6 +65,9 @@ final class Faults {
         round.add(() -> withoutStore("kill the store", store::kill, store::restart));
         round.add(() -> withoutStore("halt the store", () -> store.signal("STOP"), () -> store.signal("CONT")));
         round.add(this::renewCertificates);
+        round.add(() -> strikeUntilReported(FaultKind.ISOLATE, "broker_cut_off"));
+        round.add(() -> strikeUntilReported(FaultKind.FILL, "disk_full"));
+        round.add(this::jumpClock);
         return stage.shuffled(round);
     }
 
@@ -72,21 +80,59 @@ final class Faults {
         awaitRecovery();
     }
 
+    private void strikeUntilReported(FaultKind kind, String finding) throws Exception {
+        List<Integer> victims = victims(kind);
+        Fault fault = begin(kind, victims);
+        awaitReportAndService(finding, victims.get(0));
+        fault.end();
+        awaitRecovery();
+    }
+
+    /** Ahead and behind in turn. */
+    private void jumpClock() throws IOException {
+        clockOffset = clockOffset.negated();
+        journal.say("shift the clock of broker %d by %d minutes"
+                .formatted(Deployment.CLOCK_BROKER, clockOffset.toMinutes()));
+        deployment.clock().setOffset(clockOffset);
+        awaitReportAndService("clock_skew", Deployment.CLOCK_BROKER);
+        deployment.clock().setOffset(Duration.ZERO);
+        awaitRecovery();
+    }
+
+    /** While one broker's fault lasts, the health check must name it, and the other brokers must serve. */
+    private void awaitReportAndService(String finding, int victim) {
+        journal.attempt(finding, () -> {
+            deployment.awaitFinding(finding, victim);
+            loads.awaitBasicProgress();
+            journal.say("  health reports " + finding + ", and producers and groups work meanwhile");
+        });
+    }
+
     private void hold(FaultKind kind) throws Exception {
+        Fault fault = begin(kind, victims(kind));
+        pause();
+        fault.end();
+    }
+
+    /** Draws two brokers; most faults strike only the first. */
+    private List<Integer> victims(FaultKind kind) {
         List<Integer> victims = stage.shuffled(cluster.running());
         victims.removeIf(broker -> kind.restarts() && spared.contains(broker));
         // After a full disk, the balancer may have left a broker without replicas.
         int victim = victims.stream()
-                .filter(broker -> !kind.flipsBit()
+                .filter(broker -> !(kind.flipsBit() || kind == FaultKind.FILL)
                         || !DiskFaults.flippableSegments(stage, broker).isEmpty())
                 .findFirst()
                 .orElseThrow();
         victims.removeIf(broker -> broker == victim);
-        errors.allow(victim, kind);
-        Fault fault = kind.at(stage, victim, victims.get(0));
+        return List.of(victim, victims.get(0));
+    }
+
+    private Fault begin(FaultKind kind, List<Integer> victims) throws Exception {
+        errors.allow(victims.get(0), kind);
+        Fault fault = kind.at(stage, victims.get(0), victims.get(1));
         journal.say(fault.begin());
-        pause();
-        fault.end();
+        return fault;
     }
 
     /** Meanwhile leaders change, and the new ones must take the uploads over. */

@@ -17,15 +17,17 @@ import io.flotilla.itests.soak.load.Login;
 import io.flotilla.itests.soak.load.MirrorLoad;
 import io.flotilla.itests.soak.load.Orders;
 import io.flotilla.itests.soak.load.PassingTopicsLoad;
+import io.flotilla.itests.soak.load.PausedGroupLoad;
 import io.flotilla.itests.soak.load.ShareLoad;
 import io.flotilla.itests.soak.load.StreamsLoad;
 import io.flotilla.itests.soak.load.ThrottledLoad;
 import io.flotilla.itests.soak.load.TokenGroupLoad;
 import io.flotilla.itests.soak.load.TransactionalLoad;
 import io.flotilla.itests.soak.load.ValidatedLoad;
-import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -70,22 +72,36 @@ final class Loads {
                         deployment.sites().stream().map(Site::host).toList()));
         loads.put("validation", new ValidatedLoad(journal, admin, app));
         loads.put("mirror", new MirrorLoad(journal, deployment.standbyAdmin(), orders, LASTING_TOPICS));
-    }
-
-    /** Starts the loads that need the newest format version. */
-    void startNewFeatures() throws IOException {
-        Login admin = deployment.admin();
-        Login app = deployment.app();
         loads.put("backoff", new BackoffLoad(journal, admin, app));
         loads.put("groups in ACLs", new TokenGroupLoad(journal, admin, deployment.issuer()));
         loads.put("table", new IcebergLoad(journal, app, deployment.store().catalog()));
         loads.put("backup", new BackupLoad(journal, admin));
     }
 
+    /** Starts what needs the newest format version. */
+    void startNewFeatures() {
+        Login admin = deployment.admin();
+        // Short, so that undo lists both grow and expire.
+        admin.retry("cluster config set remote.storage.delete.delay.ms=120000");
+        IcebergLoad.startUpkeep(admin);
+        loads.put("paused group", new PausedGroupLoad(journal, deployment.app()));
+        // The backup can catch up only after all others have finished.
+        loads.put("backup", loads.remove("backup"));
+    }
+
     /** Waits until every load has got further since now, and returns the name of the last. */
     String awaitProgress() {
+        return awaitProgress(loads.keySet());
+    }
+
+    /** Waits only for the plain producers and groups. */
+    void awaitBasicProgress() {
+        awaitProgress(List.of("idempotent producer", "classic group", "consumer group", "transactions"));
+    }
+
+    private String awaitProgress(Collection<String> names) {
         Map<String, Long> stuck = new LinkedHashMap<>();
-        loads.forEach((name, load) -> stuck.put(name, load.progress()));
+        names.forEach(name -> stuck.put(name, loads.get(name).progress()));
         AtomicReference<String> last = new AtomicReference<>();
         Await.until(Load.PATIENCE, () -> "progress of " + stuck.keySet(), () -> {
             last.set(String.join(", ", stuck.keySet()));

@@ -65,7 +65,7 @@ final class SoakRun {
         upgrade();
         loads.startNewFeatures();
         loads.awaitProgress();
-        journal.say("backoff, groups in ACLs, the Iceberg table and the backup work");
+        journal.say("the features of the new format work");
         faults.strike(FaultKind.KILL_ALL);
         faults.restartStandby();
         replaceBroker();

@@ -13,7 +13,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Feeds an Iceberg topic, and watches its table grow in the catalog. At the end the table must have every record once. */
+/** Feeds an Iceberg topic, and watches its table grow in the catalog. At the end the table must have every record once, also in merged files. */
 public final class IcebergLoad implements Load {
     private static final String TOPIC = "app-events";
     private static final String TABLE_PATH = "/v1/namespaces/flotilla/tables/app_events";
@@ -32,6 +32,7 @@ public final class IcebergLoad implements Load {
     private final Feed feed;
     private final Repeater watcher;
     private volatile long rows;
+    private volatile boolean merged;
 
     public IcebergLoad(Journal journal, Login app, URI catalog) {
         this.app = app;
@@ -50,12 +51,20 @@ public final class IcebergLoad implements Load {
         watcher = new Repeater(journal, "table", Duration.ofSeconds(3), this::countRows);
     }
 
+    /** Needs format version 6. */
+    public static void startUpkeep(Login admin) {
+        admin.retry("topic alter " + TOPIC + " -c iceberg.upkeep=on");
+    }
+
     private void countRows() throws InterruptedException {
         try {
-            String table =
-                    http.send(loadTable, HttpResponse.BodyHandlers.ofString()).body();
+            JsonNode table = JSON.readTree(
+                    http.send(loadTable, HttpResponse.BodyHandlers.ofString()).body());
+            if (table.findValuesAsText("operation").contains("replace")) {
+                merged = true;
+            }
             // Each snapshot has its total. An error's body has none.
-            rows = JSON.readTree(table).findValues("total-records").stream()
+            rows = table.findValues("total-records").stream()
                     .mapToLong(JsonNode::asLong)
                     .max()
                     .orElse(rows);
@@ -79,6 +88,7 @@ public final class IcebergLoad implements Load {
                 .mapToLong(JsonNode::asLong)
                 .sum();
         assertThat(equal).as("%s", comparison).isEqualTo(sent);
+        assertThat(merged).as("upkeep has merged files").isTrue();
         return sent + " rows";
     }
 }
