@@ -10,10 +10,12 @@ import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.Load;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
+import io.flotilla.itests.harness.SeaweedFs;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.itests.harness.TransactionLoad;
 import io.flotilla.itests.mirroring.Mirrored;
 import io.flotilla.itests.schemas.RegistryAt;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Upgrades a cluster of the previous release broker by broker, rolls it back, and upgrades it for good. Every mix of releases takes
- * records, transactions, topics and schemas, and mirrors another cluster.
+ * records, transactions, topics and schemas, mirrors another cluster, and continues the backups and an Iceberg table. No replica may
+ * abstain, and no broker count as unfit.
  */
 @Tag("full")
 final class RollbackTest {
@@ -38,24 +41,43 @@ final class RollbackTest {
     private static final String LEDGER = "ledger";
     private static final String MIRRORED = "mirrored";
 
+    /** No partition moves here, so a group changes its members only to readmit a replica. */
+    private static final String READMISSION = "members become";
+
+    private static final String UNFIT = "is unfit to lead";
+
+    /** Both states pass too quickly to poll for, so the test looks for what either release logs about them. */
+    private static final List<String> DISTRUST =
+            List.of(READMISSION, UNFIT, "not vote until", "only if all voters agree", "helps elect no leader");
+
     private final ProcessCluster source = ProcessCluster.start(1, TestDirectory.empty("rollback-source"), Map.of());
-    private final ProcessCluster cluster = ProcessCluster.stopped(3, TestDirectory.empty("rollback"));
+    private final ProcessCluster cluster =
+            ProcessCluster.stopped(SeaweedFs.sites(3), 3, TestDirectory.empty("rollback"));
     private final List<RegistryAt> registries =
             IntStream.of(FreePorts.find(3)).mapToObj(RegistryAt::new).toList();
     private final Clients clients = new Clients(cluster.bootstrap());
     private final Mirrored mirror = new Mirrored("old", new Clients(source.bootstrap()), clients, new Cli(clients));
 
+    private final StoredTopics stored = new StoredTopics(clients);
+
     /** The name of each step, which is also that of its topic, its record, and its schema with the id index + 1. */
     private final List<String> steps = new ArrayList<>();
+
+    private SeaweedFs store;
 
     @AfterEach
     void close() {
         cluster.close();
         source.close();
+        if (store != null) {
+            store.close();
+        }
     }
 
     @Test
-    void anUpgradeAndItsRollbackKeepEveryRecordSchemaAndLink() throws Exception {
+    void anUpgradeAndItsRollbackKeepEveryRecordBackupTableAndVote() throws Exception {
+        store = SeaweedFs.start(TestDirectory.empty("rollback-store"));
+        store.createWarehouse();
         Release previous = Release.build(Release.FOURTH_COMMIT);
         for (int id : BROKERS) {
             start(id, previous, Map.of());
@@ -63,6 +85,7 @@ final class RollbackTest {
         cluster.awaitReady();
         clients.createTopic(PLAIN, PARTITIONS, Map.of("segment.bytes", "65536"));
         clients.createTopic(LEDGER, PARTITIONS);
+        stored.create();
         new Cli(mirror.source()).out("topic create " + MIRRORED + " --partitions 1");
         mirror.cli().out("mirror create old --topics " + MIRRORED);
 
@@ -72,6 +95,8 @@ final class RollbackTest {
                 transactions) {
             load.start();
             step();
+            // A voter that starts after the others have founded the cluster needs a readmission.
+            List<String> ofFounding = distrust();
             roll(Release.PRESENT, HELD, BROKERS);
             assertWhole(PREVIOUS_FORMAT);
 
@@ -85,6 +110,14 @@ final class RollbackTest {
             roll(Release.PRESENT, Map.of(), BROKERS);
             assertWhole(Feature.FORMAT.highest());
             step();
+
+            // The new format's rules first judge the old files at the next start.
+            cluster.kill(1);
+            start(1, Release.PRESENT, Map.of());
+            step();
+            roll(Release.PRESENT, Map.of(), List.of(2));
+            assertWhole(Feature.FORMAT.highest());
+            assertThat(distrust()).isEqualTo(ofFounding);
         }
         load.assertStored(clients);
         assertThat(Clients.values(Mirrored.read(clients, LEDGER, "read_committed")))
@@ -92,6 +125,32 @@ final class RollbackTest {
                 .containsExactlyInAnyOrderElementsOf(transactions.committed());
         mirror.cli().out("partition verify --all");
         cluster.assertLogsClean();
+        assertThatRealFaultsShow();
+        cluster.close();
+        stored.assertRestorable(store);
+    }
+
+    private List<String> distrust() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (int id : BROKERS) {
+            for (String part : DISTRUST) {
+                lines.addAll(cluster.logLines(id, part));
+            }
+        }
+        return lines;
+    }
+
+    /** Otherwise a reworded log line would leave {@link #distrust} blind. */
+    private void assertThatRealFaultsShow() throws Exception {
+        cluster.kill(3);
+        cluster.wipe(3);
+        cluster.startBroker(3);
+        List<String> before = distrust();
+        Await.untilAsserted(
+                () -> assertThat(distrust()).anyMatch(line -> line.contains(READMISSION) && !before.contains(line)));
+        cluster.kill(2);
+        cluster.kill(3);
+        Await.untilAsserted(() -> assertThat(distrust()).anyMatch(line -> line.contains(UNFIT)));
     }
 
     private void roll(Release release, Map<String, String> properties, List<Integer> brokers) throws Exception {
@@ -104,13 +163,14 @@ final class RollbackTest {
 
     private void start(int id, Release release, Map<String, String> more) throws Exception {
         Map<String, String> properties = new HashMap<>(more);
+        properties.putAll(StoredTopics.properties(store));
         properties.put("schema.registry.listener", registries.get(id - 1).address());
         properties.put("mirror.link.old.bootstrap.servers", source.bootstrap());
         properties.put("transaction.state.log.num.partitions", "3");
         cluster.startBroker(id, release, properties);
     }
 
-    /** Adds a topic with a record, a schema and a mirrored record, once all brokers are ready. */
+    /** Adds a topic with a record, a schema, a mirrored record and stored ones, once all brokers are ready. */
     private void step() throws Exception {
         cluster.awaitReady();
         String name = "step" + steps.size();
@@ -121,6 +181,7 @@ final class RollbackTest {
         Await.untilAsserted(() -> registry.register(name, name).orFail());
         mirror.source().produce(new TopicPartition(MIRRORED, 0), name);
         mirror.awaitCopy(MIRRORED);
+        stored.add(name);
     }
 
     private void assertWhole(int formatVersion) {
