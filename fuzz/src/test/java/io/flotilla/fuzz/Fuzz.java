@@ -14,7 +14,12 @@ public final class Fuzz {
     private static final Map<String, String> TARGETS = Map.ofEntries(
             Map.entry("requests", "io.flotilla.fuzz.RequestFuzzer"),
             Map.entry("topic-rules", "io.flotilla.fuzz.TopicRulesFuzzer"),
-            Map.entry("generations", "io.flotilla.fuzz.GenerationFuzzer"),
+            Map.entry("generations", "io.flotilla.broker.tier.generation.GenerationFuzzer"),
+            Map.entry("undo-lists", "io.flotilla.broker.tier.undo.UndoListFuzzer"),
+            Map.entry("directory-files", "io.flotilla.log.dir.DirectoryFileFuzzer"),
+            Map.entry("responses", "io.flotilla.fuzz.ResponseFuzzer"),
+            Map.entry("connect-types", "io.flotilla.schemas.model.ConnectTypeFuzzer"),
+            Map.entry("rule-files", "io.flotilla.cli.apply.RuleFileFuzzer"),
             Map.entry("saved-state", "io.flotilla.broker.clusterbackup.SavedStateFuzzer"),
             Map.entry("log-files", "io.flotilla.fuzz.LogFileFuzzer"),
             Map.entry("handshake", "io.flotilla.fuzz.HandshakeFuzzer"),

@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** A request frame of any API is refused as malformed, or is read as a message that survives writing and reading again. */
 public final class RequestFuzzer {
@@ -39,22 +40,22 @@ public final class RequestFuzzer {
             ApiKey api = ApiKey.of(header.requestApiKey()).orElse(null);
             short version = header.requestApiVersion();
             if (api != null && api.supports(version)) {
-                checkRoundTrip(api, api.readRequest(frame, version), version);
+                checkRoundTrip(api::readRequest, api.readRequest(frame, version), version);
             }
         } catch (MalformedMessageException expected) {
             // The one way to refuse a request.
         }
     }
 
-    private static void checkRoundTrip(ApiKey api, ApiMessage request, short version) {
+    static void checkRoundTrip(BiFunction<ByteBuf, Short, ApiMessage> reader, ApiMessage message, short version) {
         try {
             ByteBuf written =
-                    Unpooled.wrappedBuffer(new byte[request.size(version)]).clear();
-            request.write(written, version);
+                    Unpooled.wrappedBuffer(new byte[message.size(version)]).clear();
+            message.write(written, version);
             Fuzz.check(!written.isWritable(), "size() is larger than what write() writes");
-            Fuzz.check(api.readRequest(written, version).equals(request), "the request changed in a round trip");
+            Fuzz.check(reader.apply(written, version).equals(message), "the message changed in a round trip");
         } catch (MalformedMessageException | UnwritableMessageException e) {
-            throw new AssertionError("a request that was read does not survive a round trip", e);
+            throw new AssertionError("a message that was read does not survive a round trip", e);
         }
     }
 }

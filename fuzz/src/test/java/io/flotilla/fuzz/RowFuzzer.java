@@ -65,16 +65,19 @@ public final class RowFuzzer {
                 catalog.createNamespace(NAME.namespace());
                 Table table = catalog.createTable(NAME, TableLayout.schema(), TableLayout.spec());
                 table.updateSchema().addColumn("a", Types.IntegerType.get()).commit();
-                check(table, id -> new Found(id, schema, false), parts[parts.length - 1].getBytes(ISO_8859_1));
+                check(table, type, id -> new Found(id, schema, false), parts[parts.length - 1].getBytes(ISO_8859_1));
                 // All catalogs in memory share one store.
                 catalog.dropTable(NAME, true);
             }
         }
     }
 
-    private static void check(Table table, SchemaLookup schemas, byte[] payload) {
-        Record record = new Record(0, 0, null, Unpooled.wrappedBuffer(ID.frame(payload)), List.of());
-        try (TableWriter writer = new TableWriter(table, new Decoding(schemas, null, true), 1 << 20)) {
+    private static void check(Table table, SchemaType type, SchemaLookup schemas, byte[] payload) {
+        // The payload's length decides whether it relies on the default schema, which Avro cannot.
+        boolean plain = type != SchemaType.AVRO && payload.length % 2 == 1;
+        Record record = new Record(0, 0, null, Unpooled.wrappedBuffer(plain ? payload : ID.frame(payload)), List.of());
+        Decoding decoding = new Decoding(schemas, plain ? () -> new Decoding.DefaultSchema(ID, null) : null, true);
+        try (TableWriter writer = new TableWriter(table, decoding, 1 << 20)) {
             writer.write(0, record);
             table.newFastAppend().appendFile(writer.finish().get(0)).commit();
         }

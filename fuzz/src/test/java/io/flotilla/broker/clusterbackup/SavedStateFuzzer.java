@@ -3,8 +3,6 @@ package io.flotilla.broker.clusterbackup;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.RecordType;
-import io.flotilla.broker.tier.undo.DeletedRange;
-import io.flotilla.broker.tier.undo.UndoList;
 import io.flotilla.fuzz.Fuzz;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
@@ -67,18 +65,6 @@ public final class SavedStateFuzzer {
         read(SavedTopic::read, input);
         read(SavedOffsets::read, input);
         read(SavedCluster::read, input).ifPresent(SavedStateFuzzer::restore);
-        UndoList merged = UndoList.EMPTY;
-        for (DeletedRange range : readUndoList(input).ranges()) {
-            merged = merged.plus(range, 1);
-        }
-    }
-
-    private static UndoList readUndoList(byte[] input) {
-        try {
-            return UndoList.decode(Unpooled.wrappedBuffer(input));
-        } catch (IllegalArgumentException | IndexOutOfBoundsException refused) {
-            return UndoList.EMPTY;
-        }
     }
 
     private static <T extends Message> Optional<T> read(BiFunction<ByteBuf, Short, T> reader, byte[] input) {

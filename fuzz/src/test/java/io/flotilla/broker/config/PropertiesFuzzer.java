@@ -6,8 +6,10 @@ import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupKey;
 import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
+import io.flotilla.broker.config.properties.UnlistedTopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
@@ -28,12 +30,21 @@ public final class PropertiesFuzzer {
 
     private PropertiesFuzzer() {}
 
-    /** Returns a file for each property, and one with several listeners. */
+    /** Returns a file for each property, one with a link that uses OAuth, and one with several listeners. */
     public static List<byte[]> seeds() {
         List<String> files = new ArrayList<>();
         BrokerProperties.all().values().forEach(property -> files.add(MINIMAL + line(property)));
         TopicProperties.all().values().forEach(topic -> files.add(line(topic.property())));
         GroupKeys.all().values().forEach(key -> files.add(line(key.property())));
+        UnlistedTopicProperties.OF_KAFKA_3.forEach(topic -> files.add(line(topic.property())));
+        files.add(MINIMAL + """
+                mirror.link.old.bootstrap.servers=127.0.0.1:9093
+                mirror.link.old.security.protocol=SASL_PLAINTEXT
+                mirror.link.old.sasl.mechanism=OAUTHBEARER
+                mirror.link.old.sasl.oauthbearer.token.endpoint.url=https://127.0.0.1/token
+                mirror.link.old.sasl.oauthbearer.client.credentials.client.id=a
+                mirror.link.old.sasl.oauthbearer.client.credentials.client.secret=b
+                """);
         files.add("""
                 node.id=1
                 log.dirs=/a,\\
@@ -79,6 +90,8 @@ public final class PropertiesFuzzer {
         }
         IcebergTopic iceberg = IcebergTopic.of(Map.of(entry.name(), entry.value()));
         Fuzz.check(iceberg.tableName("topic", "default").matches("[^.].*\\.[^.]+"), "the table has no valid name");
+        Fuzz.check(
+                !RetentionHold.of(Map.of(entry.name(), entry.value())).groups().contains(""), "a holder has no name");
     }
 
     private static void parseAsGroupSetting(PropertyFile.Entry entry) {

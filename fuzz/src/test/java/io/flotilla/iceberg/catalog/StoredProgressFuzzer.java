@@ -24,9 +24,11 @@ public final class StoredProgressFuzzer {
 
     /** An input has a line {@code NAME=VALUE} for each of the table's properties. */
     public static List<byte[]> seeds() {
-        Progress progress =
-                new Progress(new UUID(1, 2), List.of(Progress.LOG_START, 0L, Long.MAX_VALUE), List.of(), 3, 4, 5, 6);
-        return List.of(StoredProgress.properties(progress, 0).entrySet().stream()
+        Progress progress = new Progress(
+                new UUID(1, 2), List.of(Progress.LOG_START, 0L, Long.MAX_VALUE), List.of(-1, 0, 7), 3, 4, 5, 6);
+        Map<String, String> stored = new HashMap<>(StoredProgress.properties(progress, 0));
+        stored.putAll(StoredProgress.summary(progress));
+        return List.of(stored.entrySet().stream()
                 .map(Object::toString)
                 .collect(joining("\n"))
                 .getBytes(UTF_8));

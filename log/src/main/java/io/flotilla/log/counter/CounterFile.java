@@ -5,6 +5,7 @@ import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.SmallFiles;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class CounterFile {
                     : Optional.empty();
         } catch (ShortageException e) {
             throw e;
-        } catch (IOException e) {
+        } catch (IOException | BufferUnderflowException e) {
             LOG.warn("Cannot read slot {} of {}: {}", number, file, e.toString());
             return Optional.empty();
         }

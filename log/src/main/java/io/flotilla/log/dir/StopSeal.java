@@ -34,7 +34,10 @@ final class StopSeal {
         this.directory = directory;
         String lines = text.substring(text.indexOf('\n') + 1);
         if (text.equals(withChecksum(lines))) {
-            lines.lines().map(line -> line.split(" ", 2)).forEach(words -> values.put(words[0], words[1]));
+            lines.lines()
+                    .map(line -> line.split(" ", 2))
+                    .filter(words -> words.length == 2)
+                    .forEach(words -> values.put(words[0], words[1]));
         }
     }
 

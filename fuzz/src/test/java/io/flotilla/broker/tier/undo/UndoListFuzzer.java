@@ -1,0 +1,46 @@
+package io.flotilla.broker.tier.undo;
+
+import io.flotilla.fuzz.Fuzz;
+import io.flotilla.log.remote.EpochStart;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** An undo list is refused, or survives a round trip, also after its ranges have merged. */
+public final class UndoListFuzzer {
+    private UndoListFuzzer() {}
+
+    public static List<byte[]> seeds() {
+        RemoteObject object = new RemoteObject(new Origin("cluster", new UUID(1, 2), 0), 0, 10, 1, 7, 200, 90, 5, 6);
+        return Stream.of(DeletedRange.Cause.values())
+                .map(cause -> new DeletedRange(1, cause, 0, 5, true, List.of(object), List.of(new EpochStart(1, 0))))
+                .map(range -> ByteBufUtil.getBytes(encode(new UndoList(List.of(range, range)))))
+                .toList();
+    }
+
+    public static void fuzzerTestOneInput(byte[] input) {
+        UndoList list;
+        try {
+            list = UndoList.decode(Unpooled.wrappedBuffer(input));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException refused) {
+            return;
+        }
+        Fuzz.check(UndoList.decode(encode(list)).equals(list), "the list changed in a round trip");
+        UndoList merged = UndoList.EMPTY;
+        for (DeletedRange range : list.ranges()) {
+            merged = merged.plus(range, 1);
+        }
+        Fuzz.check(UndoList.decode(encode(merged)).equals(merged), "the merged list changed in a round trip");
+    }
+
+    private static ByteBuf encode(UndoList list) {
+        ByteBuf out = Unpooled.buffer();
+        list.ranges().forEach(range -> range.write(out));
+        return out;
+    }
+}
