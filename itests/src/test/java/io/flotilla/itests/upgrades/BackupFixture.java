@@ -21,19 +21,17 @@ final class BackupFixture {
         this.cli = new Cli(bootstrap, RECORDS);
     }
 
-    /** The broker needs a {@code remote.storage.delete.delay.ms}. */
     void write() {
-
         cli.out("topic create " + TOPIC + " -p 1 -c backup.enable=true -c retention.ms=-1");
         cli.out("produce " + TOPIC);
-        awaitSaved();
+        awaitSaved(cli, TOPIC);
         cli.out("topic delete " + TOPIC);
         Await.untilAsserted(() -> cli.out("topic restore " + TOPIC));
-        awaitSaved();
+        awaitSaved(cli, TOPIC);
     }
 
-    private void awaitSaved() {
-        Await.untilAsserted(() -> assertThat(cli.out("backup status")).containsPattern(TOPIC + " +caught up"));
+    static void awaitSaved(Cli cli, String topic) {
+        Await.untilAsserted(() -> assertThat(cli.out("backup status")).containsPattern(topic + " +caught up"));
     }
 
     void assertWhole() {

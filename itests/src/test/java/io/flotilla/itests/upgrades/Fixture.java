@@ -144,7 +144,7 @@ final class Fixture {
     void assertWhole() throws Exception {
         try (Admin admin = clients.admin()) {
             assertThat(get(admin.listTopics().names()))
-                    .filteredOn(name -> !name.startsWith(FeatureFixture.TOPIC_PREFIX) && !name.equals("_schemas"))
+                    .filteredOn(name -> !name.contains(FeatureFixture.TOPIC_PREFIX) && !name.equals("_schemas"))
                     .containsExactlyInAnyOrderElementsOf(topics().keySet());
             assertThat(get(admin.describeTopics(List.of(TRIMMED)).allTopicNames())
                             .get(TRIMMED)

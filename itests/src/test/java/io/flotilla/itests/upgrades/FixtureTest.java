@@ -3,6 +3,7 @@ package io.flotilla.itests.upgrades;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.Feature;
+import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
@@ -45,40 +46,31 @@ final class FixtureTest {
     void opensWholeAndTakesNewRecords(int formatVersion) throws Exception {
         try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-" + formatVersion))) {
             unzip(formatVersion, cluster.data(1));
-            boolean hasFeatures = formatVersion >= FeatureFixture.SINCE_FORMAT;
-            Map<String, String> properties =
-                    hasFeatures ? FeatureFixture.properties(cluster.data(1)) : Fixture.PROPERTIES;
+            Clients clients = new Clients(cluster.bootstrap());
+            boolean hasFormat6 = FormatGate.SETTINGS_OF_FORMAT_6.isOpenAt(formatVersion);
+            if (hasFormat6) {
+                assertFormat6Stored(clients, cluster.data(1));
+            }
+            Map<String, String> properties = formatVersion >= FeatureFixture.SINCE_FORMAT
+                    ? FeatureFixture.properties(cluster.data(1))
+                    : Fixture.PROPERTIES;
             SchemaFixture schemas = new SchemaFixture();
             if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
                 properties.putAll(schemas.properties());
             }
             cluster.startBroker(1, Release.PRESENT, properties);
             cluster.awaitReady();
-            Clients clients = new Clients(cluster.bootstrap());
 
-            if (formatVersion >= StreamsFixture.SINCE_FORMAT) {
-                new StreamsFixture(clients).assertWhole();
-                new SubscriptionFixture(clients).assertWhole();
-            }
-            new Fixture(clients).assertWhole();
-            if (hasFeatures) {
-                new FeatureFixture(clients).assertWhole();
-            }
-            if (formatVersion >= BackupFixture.SINCE_FORMAT) {
-                new BackupFixture(cluster.bootstrap()).assertWhole();
-            }
-            if (formatVersion >= SettingsFixture.SINCE_FORMAT) {
-                new SettingsFixture(clients).assertWhole();
-            }
-            if (formatVersion >= SettingsFixture.CLUSTER_SINCE_FORMAT) {
-                new SettingsFixture(clients).assertClusterSettings();
-            }
+            assertServed(formatVersion, clients);
             if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
                 schemas.assertWhole();
             }
             MirrorFixture mirrors = new MirrorFixture(clients);
             if (formatVersion >= MirrorFixture.SINCE_FORMAT) {
                 mirrors.assertWhole();
+            }
+            if (hasFormat6) {
+                assertFormat6Served(clients, cluster.data(1));
             }
             assertThat(clients.formatVersion(1)).isEqualTo(Feature.FORMAT.highest());
             assertThat(clients.produce(new TopicPartition("codec-lz4", 0), "new")
@@ -98,6 +90,39 @@ final class FixtureTest {
             new Verifier(new JdkFileSystem(), problems::add).verify(cluster.data(1));
             assertThat(problems).isEmpty();
         }
+    }
+
+    private static void assertServed(int formatVersion, Clients clients) throws Exception {
+        if (formatVersion >= StreamsFixture.SINCE_FORMAT) {
+            new StreamsFixture(clients).assertWhole();
+            new SubscriptionFixture(clients).assertWhole();
+        }
+        new Fixture(clients).assertWhole();
+        if (formatVersion >= FeatureFixture.SINCE_FORMAT) {
+            new FeatureFixture(clients).assertWhole();
+        }
+        if (formatVersion >= BackupFixture.SINCE_FORMAT) {
+            new BackupFixture(clients.bootstrap()).assertWhole();
+        }
+        if (formatVersion >= SettingsFixture.SINCE_FORMAT) {
+            new SettingsFixture(clients).assertWhole();
+        }
+    }
+
+    /** Call it before the broker starts, which would write some of this itself. */
+    private static void assertFormat6Stored(Clients clients, Path data) throws IOException {
+        new RecoveryFixture(clients, data).assertStored();
+        UndoFixture.assertStored(data);
+        GroupFixture.assertStored(data);
+        MirrorFixture.assertHoldStored(data);
+    }
+
+    private static void assertFormat6Served(Clients clients, Path data) throws Exception {
+        new SettingsFixture(clients).assertFormat6();
+        new MirrorFixture(clients).assertHeld();
+        new GroupFixture(clients).assertWhole();
+        new UndoFixture(new Cli(clients)).assertWhole();
+        new RecoveryFixture(clients, data).assertWhole();
     }
 
     /** A sole replica leads whatever the verdict is, so this opens the logs as if they had peers. */

@@ -3,6 +3,7 @@ package io.flotilla.itests.upgrades;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
@@ -20,82 +21,94 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Has a release write a {@link Fixture}, and zips its data directory. Runs only on request, from the root of the repository:
+ * Has the present code write the fixture of the newest format version, and zips its data directory. Never run it once that version is
+ * released. From the root of the repository:
  *
  * <pre>
- * mvn verify -pl itests -am -Dtest=FixtureWriter -Dsurefire.failIfNoSpecifiedTests=false \
- *     -Dflotilla.fixture=format-1 -Dflotilla.fixture.commit=6ee6c6c9
+ * mvn verify -pl itests -am -Dtest=FixtureWriter -Dsurefire.failIfNoSpecifiedTests=false -Dflotilla.fixture=format-6
  * </pre>
- *
- * Without a commit, the present code writes it, with a {@link FeatureFixture} and a {@link MirrorFixture}.
  */
 @EnabledIfSystemProperty(named = "flotilla.fixture", matches = ".+")
 final class FixtureWriter {
+    private final ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-writer"));
+    private final Clients clients = new Clients(cluster.bootstrap());
+    private final Fixture fixture = new Fixture(clients);
+    private final MirrorFixture mirrors = new MirrorFixture(clients);
+    private final SchemaFixture schemas = new SchemaFixture();
+    private final RecoveryFixture recoveries = new RecoveryFixture(clients, cluster.data(1));
+    private final Map<String, String> properties = new HashMap<>(RecoveryFixture.PROPERTIES);
+
+    /** Restarts the broker, so that every log has several terms, and the metadata log has records after its snapshot. */
     @Test
     void write() throws Exception {
-        String commit = System.getProperty("flotilla.fixture.commit");
-        Release release = commit == null ? Release.PRESENT : Release.build(commit);
-        try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("fixture-writer"));
+        try (cluster;
                 SaslBroker source = new SaslBroker("fixture-source", Map.of("offsets.topic.num.partitions", "1"))) {
-            Map<String, String> properties =
-                    new HashMap<>(commit == null ? FeatureFixture.properties(cluster.data(1)) : Fixture.PROPERTIES);
+            properties.putAll(FeatureFixture.properties(cluster.data(1)));
             properties.put("log.cleaner.backoff.ms", "200");
             properties.put("log.retention.check.interval.ms", "1000");
-            SchemaFixture schemas = new SchemaFixture();
-            if (commit == null) {
-                properties.putAll(MirrorFixture.properties(source));
-                properties.putAll(schemas.properties());
-                properties.putAll(SettingsFixture.properties());
-                properties.put("remote.storage.backup.interval.ms", "500");
-                properties.put("remote.storage.delete.delay.ms", "86400000");
-            }
-            Clients clients = new Clients(cluster.bootstrap());
-            Fixture fixture = new Fixture(clients);
-            MirrorFixture mirrors = new MirrorFixture(clients);
-            // Restarts, so that every log has several terms, and the metadata log has records after its snapshot.
-            cluster.startBroker(1, release, properties);
-            cluster.awaitReady();
-            fixture.writeFirstHalf();
-            if (commit == null) {
-                new FeatureFixture(clients).write();
-                mirrors.writeFirstHalf(source);
-                new SubscriptionFixture(clients).write();
-                new SettingsFixture(clients).write();
-                schemas.write();
-                new BackupFixture(cluster.bootstrap()).write();
-            }
-            assertThat(cluster.stop(1)).isZero();
-            if (!Release.FIRST_COMMIT.equals(commit)) {
-                snapshotMetadata(cluster, release, properties);
-            }
-            cluster.startBroker(1, release, properties);
-            cluster.awaitReady();
-            fixture.writeSecondHalf();
-            fixture.assertWhole();
-            if (commit == null) {
-                mirrors.writeSecondHalf(source);
-                mirrors.assertWhole();
-                new SettingsFixture(clients).assertWhole();
-                new BackupFixture(cluster.bootstrap()).assertWhole();
-                new StreamsFixture(clients).write();
-                new StreamsFixture(clients).assertWhole();
-            }
-            assertThat(cluster.stop(1)).isZero();
-            cluster.assertLogsClean();
-            // Megabytes of random bytes, which nothing reads.
-            Files.deleteIfExists(cluster.data(1).resolve(".ballast"));
-            zip(cluster.data(1), FixtureTest.FIXTURES.resolve(System.getProperty("flotilla.fixture") + ".zip"));
+            properties.put("remote.storage.backup.interval.ms", "500");
+            properties.put("remote.storage.upload.interval.ms", "1000");
+            start();
+            recoveries.writeCounter();
+            recoveries.writeTopic();
+            stop();
+
+            properties.putAll(MirrorFixture.properties(source));
+            properties.putAll(schemas.properties());
+            properties.putAll(SettingsFixture.properties());
+            writeFirstHalf(source);
+            snapshotMetadata();
+            writeSecondHalf(source);
         }
+        assertThat(cluster.logLines(1, "LEAK")).isEmpty();
+        assertThat(cluster.logLines(1, " ERROR ")).allMatch(line -> line.contains(RecoveryFixture.TOPIC));
+        // Megabytes of random bytes, which nothing reads.
+        Files.deleteIfExists(cluster.data(1).resolve(".ballast"));
+        zip(cluster.data(1), FixtureTest.FIXTURES.resolve(System.getProperty("flotilla.fixture") + ".zip"));
     }
 
-    private static void snapshotMetadata(ProcessCluster cluster, Release release, Map<String, String> properties)
-            throws Exception {
-        Map<String, String> eager = new HashMap<>(properties);
-        eager.put("metadata.log.max.snapshot.interval.ms", "1");
-        cluster.startBroker(1, release, eager);
-        cluster.awaitReady();
+    private void writeFirstHalf(SaslBroker source) throws Exception {
+        recoveries.lose(0);
+        start();
+        recoveries.recover(0);
+        new SettingsFixture(clients).write();
+        fixture.writeFirstHalf();
+        new FeatureFixture(clients).write();
+        new UndoFixture(new Cli(clients)).write();
+        mirrors.writeFirstHalf(source);
+        new SubscriptionFixture(clients).write();
+        schemas.write();
+        new BackupFixture(cluster.bootstrap()).write();
+        stop();
+    }
+
+    private void snapshotMetadata() throws Exception {
+        String interval = "metadata.log.max.snapshot.interval.ms";
+        properties.put(interval, "1");
+        start();
         Await.until(
                 "the metadata log starts with a snapshot", () -> cluster.log(1).contains("starts with the snapshot"));
+        stop();
+        properties.remove(interval);
+    }
+
+    private void writeSecondHalf(SaslBroker source) throws Exception {
+        recoveries.lose(1);
+        start();
+        recoveries.recover(1);
+        fixture.writeSecondHalf();
+        mirrors.writeSecondHalf(source);
+        new GroupFixture(clients).write();
+        new StreamsFixture(clients).write();
+        stop();
+    }
+
+    private void start() throws IOException {
+        cluster.startBroker(1, Release.PRESENT, properties);
+        cluster.awaitReady();
+    }
+
+    private void stop() throws InterruptedException {
         assertThat(cluster.stop(1)).isZero();
     }
 

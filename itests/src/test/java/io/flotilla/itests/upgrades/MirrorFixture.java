@@ -19,22 +19,15 @@ import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterMirrorLinkRecord;
 import io.flotilla.wire.message.ClusterMirrorTopicRecord;
 import io.flotilla.wire.message.Message;
-import io.flotilla.wire.record.BatchCursor;
-import io.flotilla.wire.record.Record;
-import io.flotilla.wire.record.Records;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -62,6 +55,7 @@ final class MirrorFixture {
     private static final String PROMOTED = "feature-mirror-promoted";
     private static final String RETIRED = "feature-mirror-retired";
     private static final String ORPHAN = "feature-orphan";
+    private static final String HELD = "feature-held-mirror";
     private static final String OFFSETS_TOPIC = "__consumer_offsets";
     private static final String GROUP = "mirrored";
     private static final String[] VALUES = Clients.numbered("copied ", 5);
@@ -87,6 +81,7 @@ final class MirrorFixture {
         source.cli().out("acl create --user mirror --group * --cluster --operation describe");
         Map<String, String> properties = new HashMap<>(user.linkProperties("old"));
         properties.putAll(user.linkProperties("gone"));
+        properties.putAll(user.linkProperties("held"));
         properties.put("mirror.sync.interval.ms", "200");
         properties.put("mirror.promotion.quiet.ms", "200");
         return properties;
@@ -95,7 +90,7 @@ final class MirrorFixture {
     /** Writes what the metadata snapshot will hold. */
     void writeFirstHalf(SaslBroker source) throws Exception {
         Clients there = source.clients("SCRAM-SHA-512", "admin", SaslBroker.PASSWORD);
-        List<String> topics = List.of(COPYING, STOPPED, PROMOTED, RETIRED, ORPHAN);
+        List<String> topics = List.of(COPYING, STOPPED, PROMOTED, RETIRED, ORPHAN, HELD);
         try (Admin admin = there.admin()) {
             for (String topic : topics) {
                 get(admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("retention.ms", "-1"))))
@@ -109,6 +104,7 @@ final class MirrorFixture {
         source.cli().out("acl create --user bob --operation read --deny --topic " + COPYING);
         cli.out("mirror create old --acls --groups " + GROUP + " --topics " + TOPICS);
         cli.out("mirror create gone --topics " + ORPHAN);
+        cli.out("mirror create held --topics " + HELD);
         for (String topic : topics) {
             Await.untilAsserted(
                     () -> assertThat(Clients.values(clients.consumeAll(topic))).contains(VALUES[4]));
@@ -122,6 +118,7 @@ final class MirrorFixture {
     void writeSecondHalf(SaslBroker source) throws Exception {
         cli.out("mirror update old --rate " + RATE);
         cli.out("mirror delete gone");
+        cli.out("mirror promote held --yes --hold");
         // From format version 5 on, these store a handover and the flag.
         cli.out("group seek moved --create consumer --to-end --topic " + COPYING);
         cli.out("mirror promote old --yes --allow-split-groups --topics " + PROMOTED);
@@ -156,6 +153,12 @@ final class MirrorFixture {
                 .startsWith(VALUES)
                 .endsWith("own");
         assertOffsets();
+    }
+
+    /** From format version 6 on. */
+    void assertHeld() {
+        Await.untilAsserted(
+                () -> assertThat(cli.run("mirror status held").output()).containsPattern(HELD + " +draining"));
     }
 
     private void assertOffsets() throws Exception {
@@ -207,34 +210,21 @@ final class MirrorFixture {
 
     /** Fails unless a stopped broker's logs have the handover and the promotion's flag, which no request shows. */
     static void assertSplitGroupsStored(Path data) throws IOException {
-        assertThat(records(data, OFFSETS_TOPIC))
+        assertThat(StoredLog.records(data, OFFSETS_TOPIC))
                 .filteredOn(record ->
                         record.keyText().contains("moved") && record.keyText().contains(COPYING))
                 .extracting(record -> GroupRecords.readOffset(record.value()).handover())
                 .containsOnly(0L);
-        ByteBuf key = Unpooled.wrappedBuffer(
-                RecordType.encode(ClusterMirrorTopicRecord.builder().build()).key());
-        assertThat(records(data, "__cluster_metadata"))
-                .filteredOn(record -> key.equals(record.key()))
-                .extracting(Record::value)
-                .anyMatch(value ->
-                        ClusterMirrorTopicRecord.read(value, value.readShort()).allowsSplitGroups());
+        assertThat(topicRecords(data)).anyMatch(ClusterMirrorTopicRecord::allowsSplitGroups);
     }
 
-    private static List<Record> records(Path data, String topic) throws IOException {
-        List<Record> records = new ArrayList<>();
-        PathMatcher segments = data.getFileSystem().getPathMatcher("glob:**/" + topic + "-*/*.log");
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path segment : files.filter(segments::matches).toList()) {
-                BatchCursor cursor = new BatchCursor().wrap(Unpooled.wrappedBuffer(Files.readAllBytes(segment)));
-                while (cursor.next() == BatchCursor.Step.BATCH) {
-                    if (!cursor.batch().isControl()) {
-                        records.addAll(Records.list(cursor.batch(), 1 << 20));
-                    }
-                }
-            }
-        }
-        return records;
+    /** The same for a held promotion, from format version 6 on. */
+    static void assertHoldStored(Path data) throws IOException {
+        assertThat(topicRecords(data)).anyMatch(ClusterMirrorTopicRecord::held);
+    }
+
+    private static List<ClusterMirrorTopicRecord> topicRecords(Path data) throws IOException {
+        return StoredLog.metadata(data, ClusterMirrorTopicRecord.builder().build(), ClusterMirrorTopicRecord::read);
     }
 
     private JsonNode partition(String link, String topic) {

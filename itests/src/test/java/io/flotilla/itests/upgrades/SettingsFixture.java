@@ -2,24 +2,29 @@ package io.flotilla.itests.upgrades;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.wire.message.AlterConfigsRequest;
+import io.flotilla.wire.message.AlterConfigsResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What the metadata holds from format version 5 on: a queue's backoff and delay, an Iceberg topic, and an ACL for a group of users. Change
- * nothing here that an old fixture would contradict.
+ * What the metadata holds from format version 5 on: a queue's backoff and delay, an Iceberg topic, and an ACL for a group of users. Version 6
+ * adds settings of the cluster and of topics. Change nothing here that an old fixture would contradict.
  */
 record SettingsFixture(Clients clients) {
     static final int SINCE_FORMAT = 5;
-    static final int CLUSTER_SINCE_FORMAT = 6;
 
     private static final ConfigResource QUEUE = new ConfigResource(ConfigResource.Type.GROUP, "patient-workers");
     private static final Map<String, String> QUEUE_SETTINGS = Map.of(
@@ -33,8 +38,27 @@ record SettingsFixture(Clients clients) {
             "iceberg.table", "lake.orders",
             "iceberg.hold.ms", "3600000",
             "iceberg.hold.bytes", "1048576");
-    static final Map<String, String> CLUSTER_SETTINGS =
-            Map.of("default.replication.factor", "1", "log.cleanup.paused", "false");
+    static final Map<String, String> CLUSTER_SETTINGS = Map.of(
+            "default.replication.factor", "1",
+            "log.cleanup.paused", "false",
+            "remote.storage.delete.delay.ms",
+                    Long.toString(Duration.ofDays(36_500).toMillis()),
+            "topic.rules", "[{\"match\":\"forbidden\",\"refuse\":\"reserved\"}]");
+    private static final ConfigResource HELD_TOPIC =
+            new ConfigResource(ConfigResource.Type.TOPIC, FeatureFixture.TOPIC_PREFIX + "held");
+    private static final String IMPLICIT = "retention.hold.bytes";
+    private static final Map<String, String> FORMAT_6_SETTINGS = Map.ofEntries(
+            Map.entry("retention.ms", "1"),
+            Map.entry("retention.hold.groups", "absent"),
+            Map.entry("retention.hold.ms", "3600000"),
+            Map.entry(IMPLICIT, "1048576"),
+            Map.entry("iceberg.partitioning", "month"),
+            Map.entry("iceberg.upkeep", "on"),
+            Map.entry("iceberg.default.schema", "latest"),
+            Map.entry("iceberg.continue", "0123abcd"),
+            Map.entry("message.format.version", "3.0-IV1"),
+            Map.entry("message.downconversion.enable", "false"),
+            Map.entry("message.timestamp.difference.max.ms", "1000"));
     private static final String ANALYSTS = "Group:analysts";
 
     /** The writing broker needs a catalog's address, but no catalog: a table keeps its progress outside the cluster. */
@@ -42,12 +66,24 @@ record SettingsFixture(Clients clients) {
         return Map.of("iceberg.catalog.uri", "http://127.0.0.1:" + FreePorts.find(1)[0]);
     }
 
-    void write() {
+    void write() throws Exception {
         Cli cli = new Cli(clients);
         cli.out("group alter " + QUEUE.name() + options(QUEUE_SETTINGS));
         cli.out("topic create " + TOPIC.name() + " -p 1" + options(TOPIC_SETTINGS));
         CLUSTER_SETTINGS.entrySet().forEach(setting -> cli.out("cluster config set " + setting));
         cli.out("acl create --principal " + ANALYSTS + " --operation read --topic " + TOPIC.name());
+        cli.out("topic create " + HELD_TOPIC.name() + " -p 1" + options(FORMAT_6_SETTINGS));
+        clients.produce(new TopicPartition(HELD_TOPIC.name(), 0), "unread");
+        // A setting that guards data survives its omission, and becomes implicit.
+        List<AlterConfigsRequest.Config> others = FORMAT_6_SETTINGS.entrySet().stream()
+                .filter(setting -> !setting.getKey().equals(IMPLICIT))
+                .map(setting -> new AlterConfigsRequest.Config(setting.getKey(), setting.getValue()))
+                .toList();
+        var topic = new AlterConfigsRequest.Resource(HELD_TOPIC.type().id(), HELD_TOPIC.name(), others);
+        try (KafkaClient client = KafkaClient.connect(clients.bootstrap(), Await.SOON.toMillis())) {
+            client.call(new AlterConfigsRequest(List.of(topic), false), AlterConfigsResponse.class);
+        }
+        Await.untilAsserted(this::assertFormat6);
     }
 
     private static String options(Map<String, String> settings) {
@@ -65,17 +101,24 @@ record SettingsFixture(Clients clients) {
         }
     }
 
-    void assertClusterSettings() throws Exception {
+    void assertFormat6() throws Exception {
         try (Admin admin = clients.admin()) {
             assertSettings(admin, new ConfigResource(ConfigResource.Type.BROKER, ""), CLUSTER_SETTINGS);
+            assertThat(assertSettings(admin, HELD_TOPIC, FORMAT_6_SETTINGS)
+                            .get(IMPLICIT)
+                            .isDefault())
+                    .isTrue();
         }
+        assertThat(Clients.values(clients.consumeAll(HELD_TOPIC.name()))).containsExactly("unread");
+        assertThat(new Cli(clients).failure("topic create forbidden")).contains("reserved");
     }
 
-    private static void assertSettings(Admin admin, ConfigResource resource, Map<String, String> expected)
+    private static Config assertSettings(Admin admin, ConfigResource resource, Map<String, String> expected)
             throws Exception {
         Config config =
                 Clients.get(admin.describeConfigs(List.of(resource)).all()).get(resource);
         expected.forEach(
                 (name, value) -> assertThat(config.get(name).value()).as(name).isEqualTo(value));
+        return config;
     }
 }
