@@ -112,9 +112,7 @@ public final class PartitionLog extends LogView {
 
     /** Whether no commit waits for this log's writes, so that a busy disk serves the other logs first. */
     public void setCatchingUp(boolean catchingUp) {
-        if (writer.priority() != Priority.INTERNAL) {
-            writer.setPriority(catchingUp ? Priority.CATCH_UP : Priority.RECORDS);
-        }
+        writer.setPriority(catchingUp ? Priority.CATCH_UP : Priority.RECORDS);
     }
 
     /** Bytes appended and not yet written: grows when the disk does not keep up. */

@@ -11,113 +11,181 @@ import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.Losses;
+import io.flotilla.log.redo.RedoJournal;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.IntUnaryOperator;
 
-/**
- * Appends to logs on a cloud volume, in virtual time. A sync takes the time of its bytes or of one I/O, whichever is longer, give or
- * take a fifth. The syncs of a round share one latency.
- */
+/** Producers that append to the logs of one directory on a {@link Volume}, in virtual time. The volume counts writes and drops them. */
 final class VolumeLoad implements AutoCloseable {
     private static final long SECOND = 1_000_000_000;
-
-    record Volume(long bytesPerSecond, int iops, int latencyMs) {}
+    private static final long MS = 1_000_000;
 
     /** @param share the part of the volume's bandwidth that the producers got */
-    record Counts(double share, double bytesPerByte, double syncsPerBatch) {}
+    record Counts(double share, double bytesPerByte, double syncsPerBatch, long longestRoundMs) {}
+
+    /** Turns the journal limit that the directory chose into the one that it uses. */
+    IntUnaryOperator journalLimit = chosen -> chosen;
 
     private final LogFixture fixture = new LogFixture();
     private final List<PartitionLog> logs = new ArrayList<>();
     private final Random random = new Random(1);
-    private Volume volume = new Volume(Long.MAX_VALUE, Integer.MAX_VALUE, 0);
-    private long latencyDue;
+
+    /** When each of the round's busy threads ends its sync. */
+    private final PriorityQueue<Long> threads = new PriorityQueue<>();
+
+    private Volume volume;
+    private Runnable producers = () -> {};
+    private long roundBegan;
+    private long bytesPaidUntil;
+    private long iosPaidUntil;
+    private long sent;
+    private long acknowledged;
     private long syncedBytes;
     private long syncs;
+    private long longestRound;
 
     VolumeLoad(int partitions) throws IOException {
+        fixture.redoBytes = RedoJournal.DEFAULT_BYTES;
         fixture.files = new WrappedFileSystem(fixture.disk) {
             @Override
             public FileHandle open(Path file, Access access) throws IOException {
-                return new TimedFile(files.open(file, access));
+                FileHandle handle = files.open(file, access);
+                boolean timed = file.toString().endsWith(".log")
+                        || RedoJournal.isFile(file.getFileName().toString());
+                return timed ? new TimedFile(handle) : handle;
+            }
+        };
+        fixture.rules = new LogRules() {
+            @Override
+            public int journalLimit(int chosenBytes, long round) {
+                betweenRounds();
+                return journalLimit.applyAsInt(chosenBytes);
             }
         };
         fixture.open();
         for (int partition = 0; partition < partitions; partition++) {
-            LogId id = new LogId("load", new UUID(1, 1), partition);
-            OpenResult opened = fixture.directory.logs().open(id, new byte[] {1}, LogConfig.DEFAULT, 0, Losses.REFUSED);
-            PartitionLog log = ((OpenResult.Opened) opened).log();
-            log.start(fixture.tasks.loop, new LogListener() {
-                @Override
-                public void durable(long lastIndex, int term) {
-                    log.committed(lastIndex);
-                }
-
-                @Override
-                public void failed(LogFailure cause) {
-                    throw new AssertionError(cause);
-                }
-            });
-            logs.add(log);
+            logs.add(open(new LogId("load", new UUID(1, 1), partition)));
         }
+        fixture.tasks.runAll();
     }
 
-    /** Appends up to {@code inFlight} batches to random logs, waits until they are durable, and repeats that. */
-    Counts run(Volume on, int batchBytes, int inFlight, int seconds) {
+    private PartitionLog open(LogId id) throws IOException {
+        OpenResult opened = fixture.directory.logs().open(id, new byte[] {1}, LogConfig.DEFAULT, 0, Losses.REFUSED);
+        PartitionLog log = ((OpenResult.Opened) opened).log();
+        log.start(fixture.tasks.loop, new LogListener() {
+            @Override
+            public void durable(long lastIndex, int term) {
+                acknowledged += lastIndex - log.committedIndex();
+                log.committed(lastIndex);
+            }
+
+            @Override
+            public void failed(LogFailure cause) {
+                throw new AssertionError(cause);
+            }
+        });
+        return log;
+    }
+
+    private void betweenRounds() {
+        longestRound = Math.max(longestRound, fixture.nanos - roundBegan);
+        roundBegan = fixture.nanos;
+        threads.clear();
+        fixture.tasks.runLoop();
+        producers.run();
+        fixture.tasks.runLoop();
+    }
+
+    /** Appends {@code totalBytes} to the logs in turn, with about {@code inFlightBytes} unacknowledged. */
+    Counts run(Volume on, int batchBytes, long inFlightBytes, long totalBytes) {
         volume = on;
         syncedBytes = 0;
         syncs = 0;
+        longestRound = 0;
+        ByteBuf built = Batches.zeros(batchBytes);
+        ByteBuf batch = Unpooled.unreleasableBuffer(built);
         long began = fixture.nanos;
-        long batches = 0;
-        while (fixture.nanos - began < seconds * SECOND) {
-            for (int i = random.nextInt(inFlight); i < inFlight; i++) {
-                logs.get(random.nextInt(logs.size())).append(Batches.zeros(batchBytes), 1, 0);
-                batches++;
+        long batches = totalBytes / batch.readableBytes();
+        long end = sent + batches;
+        producers = () -> {
+            double window = random.nextDouble(0.75, 1.25) * inFlightBytes / batch.readableBytes();
+            while (sent < end && sent - acknowledged < window) {
+                logs.get((int) (sent++ % logs.size())).append(batch, 1, 0);
             }
-            latencyDue = volume.latencyMs() * SECOND / 1_000;
+        };
+        while (sent < end) {
+            producers.run();
             fixture.tasks.runAll();
         }
-        assertThat(logs).allMatch(log -> log.durableIndex() == log.lastIndex());
-        double bytes = (double) batches * batchBytes;
-        double bytesPerSecond = bytes * SECOND / (fixture.nanos - began);
-        return new Counts(bytesPerSecond / volume.bytesPerSecond(), syncedBytes / bytes, (double) syncs / batches);
+        built.release();
+        assertThat(acknowledged).isEqualTo(end);
+        return new Counts(
+                (double) totalBytes * SECOND / (fixture.nanos - began) / volume.bytesPerSecond(),
+                (double) syncedBytes / totalBytes,
+                (double) syncs / batches,
+                longestRound / MS);
+    }
+
+    /** Returns when an I/O ends. Times vary by a fifth. */
+    private long transfer(long start, long bytes) {
+        long forBytes = vary(bytes * SECOND / volume.bytesPerSecond());
+        long forIo = vary(SECOND / volume.iops());
+        long earliest = start - volume.burstMs() * MS;
+        bytesPaidUntil =
+                Math.max(bytesPaidUntil, earliest) + (volume.burstMs() > 0 ? forBytes : Math.max(forBytes, forIo));
+        iosPaidUntil = Math.max(iosPaidUntil, earliest) + forIo;
+        return Math.max(start, Math.max(bytesPaidUntil, iosPaidUntil));
+    }
+
+    private long vary(long nanos) {
+        return (long) (nanos * random.nextDouble(0.8, 1.2));
     }
 
     @Override
     public void close() {
-        logs.forEach(log -> fixture.await(log.close()));
-        fixture.close();
+        fixture.kill();
     }
 
     private final class TimedFile extends WrappedFileHandle {
         private long unsyncedBytes;
+        private long syncedAt;
 
         TimedFile(FileHandle handle) {
             super(handle);
         }
 
         @Override
-        public void write(ByteBuffer[] sources, int count, long position) throws IOException {
+        public void write(ByteBuffer[] sources, int count, long position) {
             for (int i = 0; i < count; i++) {
                 unsyncedBytes += sources[i].remaining();
             }
-            handle.write(sources, count, position);
         }
 
         @Override
-        public void sync() throws IOException {
-            long nanos =
-                    latencyDue + Math.max(unsyncedBytes * SECOND / volume.bytesPerSecond(), SECOND / volume.iops());
-            fixture.nanos += (long) (nanos * random.nextDouble(0.8, 1.2));
-            latencyDue = 0;
-            syncedBytes += unsyncedBytes;
-            unsyncedBytes = 0;
+        public void sync() {
+            if (volume == null) {
+                return;
+            }
             syncs++;
-            handle.sync();
+            syncedBytes += unsyncedBytes;
+            long now = Math.max(syncedAt, threads.size() < Volume.PARALLEL_SYNCS ? roundBegan : threads.remove());
+            do {
+                long bytes = Math.min(unsyncedBytes, Volume.IO_BYTES);
+                now = transfer(now, bytes);
+                unsyncedBytes -= bytes;
+            } while (unsyncedBytes > 0);
+            syncedAt = now + vary(volume.syncMs() * MS);
+            threads.add(syncedAt);
+            fixture.nanos = Math.max(fixture.nanos, syncedAt);
         }
     }
 }

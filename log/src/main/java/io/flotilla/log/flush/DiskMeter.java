@@ -32,10 +32,9 @@ final class DiskMeter {
 
     private final LongSupplier nanoTime;
     private final FlushRules rules;
-    private final JournalPolicy journal;
 
     private volatile long budget = FIRST_BUDGET;
-    private volatile int journalLimit = JournalPolicy.HIGH_LIMIT;
+    private volatile int syncCostBytes = FlushTarget.SYNC_COST_BYTES;
     private volatile long zeroBytes;
     private volatile long peakBytesPerSecond;
     private volatile long syncNanos;
@@ -43,9 +42,10 @@ final class DiskMeter {
     private volatile double saturatedShare;
 
     // Touched by the thread that begins or ends a round.
+    private final SyncCost syncCost = new SyncCost();
     private final long[] latencies = new long[3];
     private int oldestLatency;
-    private long rounds;
+    private long endedAtNanos;
     private int fullRounds;
     private long plannedBytes;
 
@@ -55,7 +55,8 @@ final class DiskMeter {
     /** Guards the fields below, which {@link #sample} shares with the rounds. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final DiskWork round = new DiskWork();
+    private int syncs;
+    private long syncedBytes;
     private boolean running;
     private boolean full;
     private long begunAtNanos;
@@ -67,12 +68,17 @@ final class DiskMeter {
         this.rules = rules;
         this.nanoTime = nanoTime;
         this.sampledAtNanos = nanoTime.getAsLong();
-        this.journal = new JournalPolicy(sampledAtNanos);
+        this.endedAtNanos = sampledAtNanos;
     }
 
-    /** The most bytes of one log that the next round should journal. */
-    int journalLimit() {
-        return journalLimit;
+    /** The most bytes of one log that the next round should journal. Only between rounds. */
+    int journalLimit(long round) {
+        return rules.journalLimit(syncCost.journalLimit(), round);
+    }
+
+    /** See {@link SyncCost#bytes}. */
+    int syncCostBytes() {
+        return syncCostBytes;
     }
 
     /** The bytes that the next round may write. */
@@ -93,7 +99,8 @@ final class DiskMeter {
         zeroBytes = 0;
         lock.lock();
         try {
-            round.clear();
+            syncs = 0;
+            syncedBytes = 0;
             running = true;
             full = leavesWork;
             begunAtNanos = nanoTime.getAsLong();
@@ -102,14 +109,12 @@ final class DiskMeter {
         }
     }
 
-    /** Counts a sync; {@link DiskWork} defines the amounts. */
-    void synced(long syncedBytes, long newBytes, long journaledBytes) {
+    /** Counts a sync that wrote so many bytes. */
+    void synced(long bytes) {
         lock.lock();
         try {
-            round.syncs++;
-            round.syncedBytes += syncedBytes;
-            round.newBytes += newBytes;
-            round.journaledBytes += journaledBytes;
+            syncs++;
+            syncedBytes += bytes;
         } finally {
             lock.unlock();
         }
@@ -126,25 +131,33 @@ final class DiskMeter {
             long now = nanoTime.getAsLong();
             countRoundUntil(now);
             running = false;
-            round.rounds = 1;
-            round.nanos = now - begunAtNanos;
-            learn(round.nanos);
-            round.syncedBytes += zeroBytes;
-            journal.roundEnded(round, now);
-            journalLimit = rules.journalLimit(journal.limit(), ++rounds);
+            learn(now - begunAtNanos);
+            if (syncs > 0) {
+                learnSyncCost(now - begunAtNanos, begunAtNanos - endedAtNanos);
+                endedAtNanos = now;
+            }
         } finally {
             lock.unlock();
         }
     }
 
+    private void learnSyncCost(double tookNanos, double idleNanos) {
+        // The journal syncs its growth before its frame, so such a round has two latencies: it counts as the mean of
+        // two.
+        double parts = zeroBytes > 0 ? 2 : 1;
+        syncCost.addRound(
+                (syncedBytes + zeroBytes) / parts, (syncs + parts - 1) / parts, tookNanos / parts, idleNanos / parts);
+        syncCostBytes = syncCost.bytes();
+    }
+
     private void learn(long tookNanos) {
-        long reached = (long) (round.syncedBytes * 1e9 / Math.max(1, tookNanos));
+        long reached = (long) (syncedBytes * 1e9 / Math.max(1, tookNanos));
         if (reached > peakBytesPerSecond) {
             peakBytesPerSecond = reached;
         }
         boolean probed = isProbing();
-        boolean small = round.syncedBytes <= SMALL_ROUND_BYTES && round.syncs <= SMALL_ROUND_SYNCS;
-        if (small && round.syncs > 0) {
+        boolean small = syncedBytes <= SMALL_ROUND_BYTES && syncs <= SMALL_ROUND_SYNCS;
+        if (small && syncs > 0) {
             addLatency(tookNanos);
         }
         if (small || probed) {
@@ -153,7 +166,7 @@ final class DiskMeter {
             fullRounds++;
         }
         if (!probed && (full || !small)) {
-            resize(Math.max(plannedBytes, round.syncedBytes), tookNanos);
+            resize(Math.max(plannedBytes, syncedBytes), tookNanos);
         }
     }
 

@@ -75,6 +75,15 @@ final class FairQueue {
         return all;
     }
 
+    /** Keeps a target of the last {@link #take} for the next round after all. */
+    void putBack(FlushTarget target) {
+        plannedBytes -= Math.min(target.place.bytes, target.allowance) + target.place.overhead;
+        leftWork = true;
+        if (target.dirty.compareAndSet(false, true)) {
+            add(target);
+        }
+    }
+
     /** The cost of what the last {@link #take} returned, in bytes. */
     long plannedBytes() {
         return plannedBytes;

@@ -70,7 +70,7 @@ public final class Flusher {
     private final AtomicReference<LogFailure> failure = new AtomicReference<>();
     private volatile RedoJournal redo;
     /** What the round that is under way does with one sync. */
-    private final SharedFlush shared = new SharedFlush();
+    private final SharedFlush shared;
 
     /**
      * @param directory for messages
@@ -87,6 +87,7 @@ public final class Flusher {
             FlushRules rules,
             Consumer<LogFailure> onFence) {
         this.meter = new DiskMeter(nanoTime, rules);
+        this.shared = new SharedFlush(meter);
         this.hangs = new HangWatch(directory, LOG);
         this.directory = directory;
         this.executor = executor;
@@ -149,18 +150,23 @@ public final class Flusher {
 
     /** A target has completed a sync of so many bytes. */
     public void synced(long bytes) {
-        synced(bytes, 0);
-    }
-
-    /** The same for a sync that also covered bytes that the redo journal had made durable. */
-    public void synced(long newBytes, long journaledBytes) {
-        meter.synced(newBytes + journaledBytes, newBytes, 0);
+        meter.synced(bytes);
         hangs.progressed();
     }
 
-    /** The most bytes of one log that a round journals: what a sync of its own is worth on this disk. */
-    public int journalLimit() {
-        return meter.journalLimit();
+    /** How many bytes the disk writes in the time of one more sync. */
+    public int syncCostBytes() {
+        return meter.syncCostBytes();
+    }
+
+    /**
+     * Whether the round that is being planned should journal a log's new bytes. Only for the thread that plans it.
+     *
+     * @param journaledBytes the log's earlier bytes that are durable only in the journal
+     * @param gapBytes what other logs have written since its last write
+     */
+    public boolean shouldJournal(long newBytes, long journaledBytes, long gapBytes) {
+        return shared.accepts(newBytes, journaledBytes, gapBytes);
     }
 
     /** Bytes that the logs have yet to write. */
@@ -247,11 +253,12 @@ public final class Flusher {
     private Round nextRound() {
         while (isRoundDue()) {
             awaited = false;
+            shared.prepare(failure.get() == null ? redo : null, rounds.get());
             List<FlushTarget> targets = takeDirty();
             // Not before all are out of the queue, or one might be in the round twice. What is queued from here on
             // either is seen by the round or marks its target dirty for the next.
             targets.forEach(target -> target.dirty.set(false));
-            boolean sharing = redo != null && failure.get() == null && shared.take(targets, redo);
+            boolean sharing = shared.take(targets, queue);
             if (sharing || !targets.isEmpty()) {
                 rounds.incrementAndGet();
                 meter.beginRound(queue.plannedBytes(), queue.leftWork());
@@ -289,7 +296,7 @@ public final class Flusher {
         }
         try {
             if (failure.get() == null && !shared.uncommitted().isEmpty()) {
-                shared.commit(meter);
+                shared.commit();
             }
         } catch (ShortageException e) {
             LOG.debug("The redo journal of log directory {} cannot be written: {}", directory, e.getMessage());

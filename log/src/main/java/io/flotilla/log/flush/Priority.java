@@ -6,6 +6,8 @@ public enum Priority {
     VOTES,
     /** The cluster metadata and the coordinators' logs. */
     INTERNAL,
+    /** Logs that must sync their segments, so that the redo journal can reuse a file. */
+    CHECKPOINT,
     /** Users' records. */
     RECORDS,
     /** Entries that no commit waits for, of replicas that are behind or moving. */

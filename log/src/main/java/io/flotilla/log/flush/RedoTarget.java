@@ -18,6 +18,11 @@ public abstract class RedoTarget extends FlushTarget implements Debtor {
      */
     protected abstract int redoBytes();
 
+    /** Whether {@link #write} would have to open a file. */
+    protected boolean opensFile() {
+        return false;
+    }
+
     /**
      * Does the work that {@link #redoBytes} has seen, without syncing it, and adds it to a frame. Then {@link #redone} is called, or
      * {@link #flush}, which is to do it again.

@@ -8,8 +8,8 @@ public interface Debtor {
     GroupId group();
 
     /**
-     * Has the log's segment synced soon, after which {@link RedoJournal#settled} is called: the journal needs the room. Does not
-     * block.
+     * Has the log's segment synced soon, after which {@link RedoJournal#settled} is called: the journal needs the room. Called only
+     * between flush rounds; does not block.
      */
     void settle();
 }

@@ -40,10 +40,12 @@ public final class RedoFrame {
     static final int LENGTH = 24;
     static final int HEAD_CRC = 28;
 
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(SECTOR);
+    private static final int PAGE = 4096;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PAGE);
 
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer zeros = ZEROS.duplicate();
+    private final ByteBuffer pageZeros = ZEROS.duplicate();
     private ByteBuffer head = ByteBuffer.allocateDirect(HEADER + 32 * ENTRY);
     private ByteBuffer[] parts = new ByteBuffer[64];
     private int count;
@@ -107,7 +109,7 @@ public final class RedoFrame {
     }
 
     /** Bytes that a frame takes in the journal. */
-    static long size(int entries, long bytes) {
+    public static long size(int entries, long bytes) {
         return padded(HEADER + (long) entries * ENTRY + bytes);
     }
 
@@ -140,6 +142,18 @@ public final class RedoFrame {
         int padding = (int) (size() - HEADER - length);
         if (padding > 0) {
             add(zeros.clear().limit(padding));
+        }
+    }
+
+    /**
+     * If the finished frame starts a page of the file, adds zeros to the {@link #parts} up to that page's end. Otherwise the kernel would
+     * first read the page, which may have left its cache since the last lap. Later frames overwrite the zeros.
+     */
+    void fillLastPage(long position, long fileLength) {
+        long end = position + size();
+        int used = (int) (end % PAGE);
+        if (used > 0 && used <= size()) {
+            add(pageZeros.clear().limit((int) Math.min(PAGE - used, fileLength - end)));
         }
     }
 

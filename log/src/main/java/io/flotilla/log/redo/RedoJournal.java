@@ -24,11 +24,10 @@ import java.util.concurrent.locks.Lock;
 /**
  * Makes the small appends of many logs durable with one sync. Each append is written to its segment, which is not synced, and once more
  * to this journal, which is: one file instead of many, and one that does not grow, so that the file system has nothing of its own to
- * write with it. On ext4 that takes two thirds of the time of a sync of one segment that has grown, and an eighth of that of four
- * (docs/internals/performance.md has the measurement).
+ * write with it. On ext4 that takes two thirds of the time of a sync of one segment that has grown, and an eighth of that of four.
  *
  * <p>Two files take turns, a lap each. Before one is begun anew, all segments with bytes in it are synced: their logs are asked
- * for it, a few at a time, while the other file fills up. {@link RedoFrame} has the format,
+ * for it in step with the filling of the other file. {@link RedoFrame} has the format,
  * {@link io.flotilla.log.recovery.RedoReplay} what a start does.
  *
  * <p>What is in the journal is written to a segment again after a stop. So before a log changes bytes that it has appended, or is closed,
@@ -46,8 +45,8 @@ public final class RedoJournal {
     /** In pieces of this size: for a larger one the system would write more than what changes in it. */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(16 << 10);
 
-    /** Logs asked to settle at each frame. */
-    private static final int SETTLED_AT_A_TIME = 2;
+    /** The larger a torn frame, the likelier it looks like one flipped bit: at this size, one in 128 is ambiguous. */
+    private static final long MAX_FRAME_BYTES = 4 << 20;
 
     private static final int MAX_BARRIERS_PER_FRAME = 512;
 
@@ -55,7 +54,7 @@ public final class RedoJournal {
     private static final class Lap {
         private FileHandle handle;
         /** Where the next frame begins. */
-        private long position;
+        private volatile long position;
         /** Length of the file: up to here writing changes nothing but bytes. */
         private long length;
 
@@ -77,7 +76,12 @@ public final class RedoJournal {
     private final Lap[] laps = {new Lap(), new Lap()};
     private final RedoFrame first = new RedoFrame();
     private final RedoFrame barrier = new RedoFrame();
+
+    /** The previous lap's debtors that the checkpoint has yet to reach, oldest first. Only the thread that plans a round uses it. */
     private final Deque<Debtor> toBeAsked = new ArrayDeque<>();
+
+    /** The size of {@link #toBeAsked} when the lap began. */
+    private int debtorsAtLapStart;
 
     /** Groups whose threads are inside {@link #bar}. They share a frame. */
     private final Queue<GroupId> awaitingBar = new ConcurrentLinkedQueue<>();
@@ -146,7 +150,32 @@ public final class RedoJournal {
         lapBytes = Math.min(bytes / LAPS, MOST_LAP_BYTES);
     }
 
-    /** Whether there is room, now, for a frame with so many bytes in so many entries. If not, logs are asked to make some. */
+    /**
+     * Asks as large a part of the previous lap's logs to settle as this lap is full, and the last of them a frame before its end. So
+     * each round bears its share of the second writes. Only between flush rounds; does not block.
+     */
+    public void checkpoint() {
+        long span = lapBytes - MAX_FRAME_BYTES;
+        long mayWait = span <= 0 ? 0 : debtorsAtLapStart * Math.max(0, span - present().position) / span;
+        while (toBeAsked.size() > mayWait) {
+            Debtor debtor = toBeAsked.remove();
+            if (other().debtors.contains(debtor)) {
+                debtor.settle();
+            }
+        }
+    }
+
+    /** The size of a lap; 0 while the journal is not used. */
+    public long lapBytes() {
+        return lapBytes;
+    }
+
+    /** The size that the next frame may have. Only between flush rounds; does not block. */
+    public long maxFrameBytes() {
+        return Math.min(MAX_FRAME_BYTES, other().debtors.isEmpty() ? lapBytes : lapBytes - present().position);
+    }
+
+    /** Whether there is room for a frame with so many bytes in so many entries. Begins a lap if need be. Only between flush rounds. */
     public boolean hasRoomFor(long bytes, int entries) {
         long size = RedoFrame.size(entries, bytes);
         if (size > lapBytes) {
@@ -161,12 +190,10 @@ public final class RedoJournal {
     }
 
     private boolean makeRoom(long size) {
-        ask(SETTLED_AT_A_TIME);
         if (present().position + size <= lapBytes) {
             return true;
         }
         if (!other().debtors.isEmpty()) {
-            ask(Integer.MAX_VALUE);
             return false;
         }
         beginLap();
@@ -181,20 +208,10 @@ public final class RedoJournal {
         return laps[(int) ((lap + 1) % LAPS)];
     }
 
-    private void ask(int most) {
-        int asked = 0;
-        while (asked < most && !toBeAsked.isEmpty()) {
-            Debtor debtor = toBeAsked.remove();
-            if (other().debtors.contains(debtor)) {
-                debtor.settle();
-                asked++;
-            }
-        }
-    }
-
     private void beginLap() {
         toBeAsked.clear();
         toBeAsked.addAll(List.copyOf(present().debtors));
+        debtorsAtLapStart = toBeAsked.size();
         int frames = present().frames;
         lap++;
         present().position = 0;
@@ -262,6 +279,10 @@ public final class RedoJournal {
         // The spare sector tells a file that ends here from a truncated one.
         grow(target, target.position + frame.size() + RedoFrame.SECTOR);
         frame.finish(id, lap, target.frames);
+        // Until a lap's first frame is durable, the bytes after it still count.
+        if (target.frames > 0) {
+            frame.fillLastPage(target.position, target.length);
+        }
         target.handle.write(frame.parts(), frame.count(), target.position);
         target.handle.sync();
         target.position += frame.size();

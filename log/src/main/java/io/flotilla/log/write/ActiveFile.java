@@ -31,6 +31,9 @@ final class ActiveFile {
     private long unsyncedBytes;
     private long journaledBytes;
 
+    /** The redo journal waits for a sync of {@link #journaledBytes}; false while there are none. */
+    private boolean checkpointDue;
+
     ActiveFile(LogWriter writer, LogFiles files, Flusher flusher, OpenSegments openSegments) {
         this.writer = writer;
         this.files = files;
@@ -74,6 +77,15 @@ final class ActiveFile {
         baseOffset = -1;
     }
 
+    boolean isOpen() {
+        return handle != null;
+    }
+
+    /** Whether the file is open, or the directory may keep one more open. */
+    boolean mayStayOpen() {
+        return isOpen() || !openSegments.isOverLimit();
+    }
+
     void beginFlush() {
         openedInThisFlush = false;
     }
@@ -101,10 +113,18 @@ final class ActiveFile {
         journaledBytes += bytes;
     }
 
+    void requestCheckpoint() {
+        checkpointDue = journaledBytes > 0;
+    }
+
+    boolean isCheckpointDue() {
+        return checkpointDue;
+    }
+
     /** Makes all written bytes durable in the file, which must be open. */
     void sync() throws IOException {
         Objects.requireNonNull(handle).sync();
-        flusher.synced(unsyncedBytes, journaledBytes);
+        flusher.synced(unsyncedBytes + journaledBytes);
         clearPending();
     }
 
@@ -113,6 +133,7 @@ final class ActiveFile {
         unsyncedBytes = 0;
         if (journaledBytes > 0) {
             journaledBytes = 0;
+            checkpointDue = false;
             flusher.redo().settled(writer);
         }
     }

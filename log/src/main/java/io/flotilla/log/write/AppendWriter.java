@@ -85,9 +85,11 @@ final class AppendWriter {
         group.clear();
     }
 
-    /** Syncs if a report waits for that. */
+    /** Syncs if a report or the redo journal waits for that. */
     void syncIfDue() throws IOException {
-        if (!caching || syncDue) {
+        if (file.isCheckpointDue()) {
+            sync();
+        } else if (!caching || syncDue) {
             syncAppends();
         }
     }

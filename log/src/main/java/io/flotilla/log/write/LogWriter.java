@@ -32,9 +32,6 @@ public final class LogWriter extends RedoTarget {
      */
     public static final int MOST_UNSYNCED_BYTES = 4 << 20;
 
-    /** Most bytes of a segment that wait for its sync: the next large append waits until all are on the disk, and the round with it. */
-    private static final int MOST_OWED_BYTES = 256 << 10;
-
     /** Most bytes that wait for others to be written with. */
     private static final int MOST_PATIENT_BYTES = 1 << 20;
 
@@ -114,24 +111,26 @@ public final class LogWriter extends RedoTarget {
         return queue.bytes();
     }
 
-    /** Sets the priority of all queued work, from the next round on. Any thread. */
-    public void setPriority(Priority priority) {
-        this.priority = priority;
+    /** Sets the priority of all queued work, from the next round on. An internal log stays internal. One thread at a time. */
+    public void setPriority(Priority next) {
+        if (priority != Priority.INTERNAL) {
+            priority = next;
+        }
     }
 
     @Override
-    public Priority priority() {
-        return priority;
+    protected Priority priority() {
+        return file.isCheckpointDue() && priority != Priority.INTERNAL ? Priority.CHECKPOINT : priority;
     }
 
     @Override
     protected long overheadBytes() {
         long bytes = queue.bytes();
-        boolean onlySteps = bytes == 0;
+        boolean onlySteps = bytes == 0 && !file.isCheckpointDue();
         if (onlySteps || file.unsyncedBytes() + bytes > MOST_UNSYNCED_BYTES) {
             return SYNC_COST_BYTES + file.journaledBytes() + file.unsyncedBytes();
         }
-        return fitsRedo(bytes) ? REDO_COST_BYTES : flusher.journalLimit() + file.journaledBytes();
+        return fitsRedo(bytes) ? REDO_COST_BYTES : flusher.syncCostBytes() + file.journaledBytes();
     }
 
     /** Queues a step; what was queued before is durable when it runs. */
@@ -200,7 +199,7 @@ public final class LogWriter extends RedoTarget {
     public void kickLater() {
         if (queue.bytes() > MOST_PATIENT_BYTES) {
             kick();
-        } else if (!hasMuchToWrite()) {
+        } else if (queue.bytes() <= flusher.syncCostBytes()) {
             flusher.markPatient(this);
         }
     }
@@ -293,10 +292,6 @@ public final class LogWriter extends RedoTarget {
         discard(new LogFailure(LogFailure.Kind.UNREADABLE, files.directory() + ": " + e.getMessage(), e));
     }
 
-    private boolean hasMuchToWrite() {
-        return queue.bytes() > flusher.journalLimit();
-    }
-
     @Override
     public void drop() {
         appends.releaseGroup();
@@ -313,7 +308,7 @@ public final class LogWriter extends RedoTarget {
                 || file.unsyncedBytes() > 0
                 || queue.hasCurrent()
                 || !group.isEmpty()
-                || hasMuchToWrite()) {
+                || !fitsRedo(queue.bytes())) {
             return NOT_BY_REDO;
         }
         int bytes = 0;
@@ -330,7 +325,14 @@ public final class LogWriter extends RedoTarget {
     }
 
     private boolean fitsRedo(long bytes) {
-        return bytes <= flusher.journalLimit() && file.journaledBytes() + bytes <= MOST_OWED_BYTES;
+        return !file.isCheckpointDue()
+                && flusher.shouldJournal(bytes, file.journaledBytes(), queue.gapBytes())
+                && file.mayStayOpen();
+    }
+
+    @Override
+    protected boolean opensFile() {
+        return !file.isOpen();
     }
 
     @Override
@@ -370,8 +372,8 @@ public final class LogWriter extends RedoTarget {
 
     @Override
     public void settle() {
-        then(() -> {});
-        kick();
+        file.requestCheckpoint();
+        flusher.markPatient(this);
     }
 
     /**

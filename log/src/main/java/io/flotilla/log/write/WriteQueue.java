@@ -37,6 +37,9 @@ final class WriteQueue implements Iterable<WriteQueue.Work> {
     /** The work in progress, or the work that a shortage or the end of a round interrupted. Flushing thread only. */
     private @Nullable Work current;
 
+    /** The directory's {@link Flusher#writtenBytes} after this log's last write. */
+    private volatile long lastWrittenAt;
+
     WriteQueue(Flusher flusher) {
         this.flusher = flusher;
     }
@@ -69,6 +72,12 @@ final class WriteQueue implements Iterable<WriteQueue.Work> {
     /** Stops counting the bytes of appends that the writer took and has written or dropped. */
     void subtract(long appendBytes) {
         count(-appendBytes);
+        lastWrittenAt = flusher.writtenBytes();
+    }
+
+    /** Bytes that the directory's other logs have written since this one's last write. */
+    long gapBytes() {
+        return flusher.writtenBytes() - lastWrittenAt;
     }
 
     private void count(long change) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,13 +59,18 @@ class RedoJournalTest {
 
     /** Commits a frame of a log; false if there is no room. */
     private boolean commit(Log log) throws IOException {
-        if (!journal.hasRoomFor(100, 1)) {
+        return commit(List.of(log), 100);
+    }
+
+    private boolean commit(List<Log> logs, int bytes) throws IOException {
+        journal.checkpoint();
+        if (!journal.hasRoomFor(bytes, 1)) {
             return false;
         }
         RedoFrame frame = new RedoFrame();
         frame.clear();
-        frame.add(log.group(), 0, 0, new ByteBuffer[] {ByteBuffer.allocate(100)}, 1);
-        journal.commit(frame, List.of(log));
+        frame.add(logs.get(0).group(), 0, 0, new ByteBuffer[] {ByteBuffer.allocate(bytes)}, 1);
+        journal.commit(frame, logs);
         return true;
     }
 
@@ -126,6 +132,33 @@ class RedoJournalTest {
         assertThat(lap(0).lap()).isEqualTo(2);
         assertThat(lap(0).entries()).hasSize(1);
         assertThat(lap(1).entries()).hasSize(3);
+    }
+
+    @Test
+    void theCheckpointKeepsStepWithTheLapAndEndsBeforeIt() throws IOException {
+        journal.setBytes(16 << 20);
+        List<Log> logs = IntStream.range(0, 100).mapToObj(Log::new).toList();
+        commit(logs, 7 << 20);
+        for (int quarter = 1; quarter <= 4; quarter++) {
+            commit(List.of(new Log(100)), 1 << 20);
+            journal.checkpoint();
+            assertThat(asked).isEqualTo(logs.subList(0, Math.min(100, 25 * quarter + 1)));
+        }
+        assertThat(journal.maxFrameBytes()).isGreaterThan(3 << 20);
+    }
+
+    @Test
+    void aFrameOverwritesAllOfThePageThatItStarts() throws IOException {
+        journal.setBytes(32 << 10);
+        commit(new Log(1));
+        Path file = RedoJournal.file(DIRECTORY, 0);
+        disk.flip(file, 8191, 1);
+        disk.flip(file, 8192, 1);
+        commit(List.of(new Log(1)), 4000);
+        assertThat(SmallFiles.read(disk, file)[8191]).isZero();
+        assertThat(SmallFiles.read(disk, file)[8192]).isNotZero();
+        commit(new Log(1));
+        assertThat(lap(0).entries()).hasSize(3);
     }
 
     @Test

@@ -1,0 +1,108 @@
+package io.flotilla.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.log.VolumeLoad.Counts;
+import io.flotilla.log.redo.RedoJournal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Ratchets for the share of a cloud volume that producers get, in virtual time. */
+class VolumeSweepTest {
+    private static final long MB = 1_000_000;
+    private static final long LAP_BYTES = RedoJournal.DEFAULT_BYTES / 2;
+
+    record Point(int partitions, int batchBytes, long inFlightBytes, Volume volume) {
+        /** Writes so many laps twice, because the first ones grow the journal and leave their second writes for later. */
+        Counts measure(VolumeLoad load, int laps) {
+            load.run(volume, batchBytes, inFlightBytes, laps * LAP_BYTES);
+            return load.run(volume, batchBytes, inFlightBytes, laps * LAP_BYTES);
+        }
+
+        /** The share if the volume idles for only one latency per window, and the journal costs each log one sync per lap. */
+        double shareInTheory() {
+            double once = volume.secondsPerByte(Math.max(batchBytes, (double) inFlightBytes / partitions));
+            double twice =
+                    volume.secondsPerByte(inFlightBytes) + volume.secondsPerByte((double) LAP_BYTES / partitions);
+            return 1 / (Math.min(once, twice) + volume.syncMs() / 1e3 / inFlightBytes) / volume.bytesPerSecond();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // partitions, batch bytes, MB in flight, MB/s, IOPS, sync ms, least share
+        "600,  2000, 3, 12.5,  300,  2, 0.47",
+        "600,  8000, 3, 12.5,  300,  2, 0.47",
+        "300,  8000, 8,  125, 3000, 40, 0.22",
+        "100, 16000, 1,   10, 3000,  2, 0.88"
+    })
+    void producersGetTheirShareInShortRounds(
+            int partitions, int batchBytes, int inFlightMb, double mbPerSecond, int iops, int syncMs, double least)
+            throws IOException {
+        Volume volume = new Volume((long) (mbPerSecond * MB), iops, syncMs, 0);
+        try (VolumeLoad load = new VolumeLoad(partitions)) {
+            Counts counts = new Point(partitions, batchBytes, inFlightMb * MB, volume).measure(load, 4);
+            assertThat(counts.share()).isGreaterThan(least);
+            assertThat(counts.longestRoundMs()).isLessThan(300 + 10L * syncMs);
+        }
+    }
+
+    @Test
+    void theWayToWriteFollowsAVolumeThatChanges() throws IOException {
+        Volume lowBandwidth = new Volume(2 * MB, 600, 2, 0);
+        Volume fewIos = new Volume(20 * MB, 20, 2, 0);
+        try (VolumeLoad load = new VolumeLoad(30)) {
+            load.run(lowBandwidth, 8_000, 80_000, 10 * MB);
+            assertThat(load.run(lowBandwidth, 8_000, 80_000, 5 * MB).bytesPerByte())
+                    .isLessThan(1.1);
+            load.run(fewIos, 8_000, 80_000, 3 * MB);
+            assertThat(load.run(fewIos, 8_000, 80_000, 5 * MB).syncsPerBatch()).isLessThan(0.25);
+            load.run(lowBandwidth, 8_000, 80_000, 60 * MB);
+            assertThat(load.run(lowBandwidth, 8_000, 80_000, 5 * MB).bytesPerByte())
+                    .isLessThan(1.1);
+        }
+    }
+
+    static List<Point> grid() {
+        List<Volume> volumes = new ArrayList<>();
+        for (int iops : new int[] {500, 3_000, 16_000}) {
+            for (int syncMs : new int[] {1, 8, 40}) {
+                volumes.add(new Volume(125 * MB, iops, syncMs, 0));
+            }
+        }
+        volumes.add(new Volume(125 * MB, 3_000, 1, 100));
+        List<Point> points = new ArrayList<>();
+        for (int partitions : new int[] {6, 60, 300, 2_000}) {
+            for (int batchBytes : new int[] {2_000, 8_000, 24_000, 100_000}) {
+                for (long inFlightBytes : new long[] {MB, 8 * MB}) {
+                    volumes.forEach(volume -> points.add(new Point(partitions, batchBytes, inFlightBytes, volume)));
+                }
+            }
+        }
+        return points;
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("grid")
+    void noPointIsFarBelowTheBetterWayToWrite(Point point) throws IOException {
+        try (VolumeLoad load = new VolumeLoad(point.partitions())) {
+            double chosen = point.measure(load, 4).share();
+            load.journalLimit = any -> Integer.MAX_VALUE;
+            double twice = point.measure(load, 3).share();
+            load.journalLimit = any -> 0;
+            double once = point.measure(load, 2).share();
+            System.out.printf(
+                    "share %.3f twice %.3f once %.3f theory %.3f at %s%n",
+                    chosen, twice, once, point.shareInTheory(), point);
+            assertThat(chosen / Math.max(once, twice)).as("of the better way").isGreaterThan(0.8);
+            assertThat(chosen / point.shareInTheory()).as("of the theory").isGreaterThan(0.7);
+        }
+    }
+}
