@@ -28,8 +28,8 @@ class VolumeSweepTest {
         /** The share if the volume idles for only one latency per window, and the journal costs each log one sync per lap. */
         double shareInTheory() {
             double once = volume.secondsPerByte(Math.max(batchBytes, (double) inFlightBytes / partitions));
-            double twice =
-                    volume.secondsPerByte(inFlightBytes) + volume.secondsPerByte((double) LAP_BYTES / partitions);
+            double twice = volume.secondsPerByte((double) inFlightBytes)
+                    + volume.secondsPerByte((double) LAP_BYTES / partitions);
             return 1 / (Math.min(once, twice) + volume.syncMs() / 1e3 / inFlightBytes) / volume.bytesPerSecond();
         }
     }

@@ -141,7 +141,7 @@ final class DiskMeter {
         }
     }
 
-    private void learnSyncCost(double tookNanos, double idleNanos) {
+    private void learnSyncCost(long tookNanos, long idleNanos) {
         // The journal syncs its growth before its frame, so such a round has two latencies: it counts as the mean of
         // two.
         double parts = zeroBytes > 0 ? 2 : 1;

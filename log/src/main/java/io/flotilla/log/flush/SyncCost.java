@@ -1,6 +1,5 @@
 package io.flotilla.log.flush;
 
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -28,7 +27,7 @@ final class SyncCost {
     private static final int MIN_ROUNDS = 12;
 
     // Unless bytes and syncs take this long per round and this part of the time, the disk is not the bottleneck.
-    private static final long MIN_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final double MIN_WORK_NANOS = 2e6;
     private static final double MIN_WORK_SHARE = 0.2;
 
     /** A round counts as at most this many times as long as expected, so that one pause changes little. */
@@ -37,11 +36,15 @@ final class SyncCost {
     /** After so many rounds in a row that are off by that factor, the disk has changed and the fit restarts. */
     private static final int SURPRISES_PER_RESTART = 4;
 
+    /** A short round shows for this long that syncs are cheap. Long ones may only have waited for a processor. */
+    private static final double CHEAP_SYNCS_NANOS = 3e9;
+
     /** Added to the variance of the syncs, so that they count as free until rounds show their cost. */
     private static final double RIDGE = 0.1;
 
     private long rounds;
     private int surprises;
+    private double nanosSinceShortRound = Double.POSITIVE_INFINITY;
     private double meanBytes;
     private double meanSyncs;
     private double meanNanos;
@@ -62,12 +65,16 @@ final class SyncCost {
         if (!isBottleneck()) {
             return FlushTarget.SYNC_COST_BYTES;
         }
-        return (int) Math.max(MIN_BYTES, Math.min(nanosPerSync / nanosPerByte, MAX_BYTES));
+        return (int) Math.max(MIN_BYTES, Math.min(nanosPerSync / nanosPerByte, maxBytes()));
     }
 
     /** The most bytes of one log that the next round should journal. */
     int journalLimit() {
-        return rounds % ROUNDS_PER_PROBE == MIN_ROUNDS - 1 && isBottleneck() ? MAX_BYTES : bytes();
+        return rounds % ROUNDS_PER_PROBE == MIN_ROUNDS - 1 && isBottleneck() ? maxBytes() : bytes();
+    }
+
+    private int maxBytes() {
+        return nanosSinceShortRound < CHEAP_SYNCS_NANOS ? FlushTarget.SYNC_COST_BYTES : MAX_BYTES;
     }
 
     private boolean isBottleneck() {
@@ -82,6 +89,7 @@ final class SyncCost {
      * @param idleNanos the time between the previous round and this one
      */
     void addRound(double bytes, double syncs, double nanos, double idleNanos) {
+        nanosSinceShortRound = nanos < MIN_WORK_NANOS ? 0 : nanosSinceShortRound + nanos;
         double moreBytes = bytes - meanBytes;
         double moreSyncs = syncs - meanSyncs;
         double expected = Math.max(MIN_WORK_NANOS, meanNanos + nanosPerByte * moreBytes + nanosPerSync * moreSyncs);

@@ -55,6 +55,16 @@ class SyncCostTest {
     }
 
     @Test
+    void threadsThatWaitForAProcessorDoNotRaiseTheLimit() {
+        for (int round = 0; round < ROUNDS; round++) {
+            int syncs = random.nextInt(1, 7);
+            double nanos = round % 20 == 0 ? MS : random.nextDouble(10.0 * MS * syncs);
+            cost.addRound(random.nextDouble(1e6), syncs, nanos, 0);
+            assertThat(cost.journalLimit()).isLessThanOrEqualTo(FlushTarget.SYNC_COST_BYTES);
+        }
+    }
+
+    @Test
     void aVolumeWithTimeToSpareKeepsTheJournal() {
         idleNanos = 40 * MS;
         assertThat(run(125, 16_000)).isZero();
