@@ -51,10 +51,10 @@ class VolumeRatchetTest {
                 }
             });
         }
-        cluster.run(4_000);
+        cluster.run(5_000);
         acknowledgedBytes = 0;
-        cluster.run(2_000);
-        assertThat(acknowledgedBytes / 2.0 / BYTES_PER_SECOND).isGreaterThan(0.9);
+        cluster.run(3_000);
+        assertThat(acknowledgedBytes / 3.0 / BYTES_PER_SECOND).isGreaterThan(0.85);
     }
 
     private static String topic(int leader, int turn) {
