@@ -45,7 +45,7 @@ public final class RedoJournal {
     /** In pieces of this size: for a larger one the system would write more than what changes in it. */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(16 << 10);
 
-    /** The larger a torn frame, the likelier it looks like one flipped bit: at this size, one in 128 is ambiguous. */
+    /** As much as one segment's sync covers. Smaller frames leave a volume with slow syncs idle. */
     private static final long MAX_FRAME_BYTES = 4 << 20;
 
     private static final int MAX_BARRIERS_PER_FRAME = 512;

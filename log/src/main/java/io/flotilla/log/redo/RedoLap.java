@@ -6,6 +6,8 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.TornTail;
 import io.flotilla.log.model.GroupId;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.record.BatchCursor;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -107,8 +109,9 @@ public final class RedoLap {
                 int later = laterFrame(at + RedoFrame.SECTOR, number);
                 long length = isNext ? content.getInt(at + RedoFrame.LENGTH) : 0;
                 truncated = at + RedoFrame.size(0, length) > content.limit();
-                if (later < 0 && isNext && !truncated && hasWrongBitInLaterSector(at)) {
-                    ambiguous = true;
+                int wrongByte = later < 0 && isNext && !truncated ? wrongByteInLaterSector(at) : -1;
+                if (wrongByte >= 0) {
+                    ambiguous = batchesConfirmFlip(at, wrongByte);
                 } else if (later >= 0 || (isNext ? isWholeButForOneBit(at) : isHeadButForOneBit(at, number))) {
                     damaged = true;
                     reliableFrom = entries.size();
@@ -180,12 +183,41 @@ public final class RedoLap {
                         RedoFrame.HEADER - RedoFrame.CHECKED_FROM + (long) length);
     }
 
-    /** A frame's first sector is written whole, but any later one may be lost. Frames of barriers have no data, and do not count. */
-    private boolean hasWrongBitInLaterSector(int at) {
+    /**
+     * Returns the byte in which one flipped bit explains the frame's CRC, or -1. A frame's first sector is written whole, but any later one
+     * may be lost. Frames of barriers have no data, and do not count.
+     */
+    private int wrongByteInLaterSector(int at) {
         int length = content.getInt(at + RedoFrame.LENGTH);
         long laterBytes = RedoFrame.HEADER + (long) length - RedoFrame.SECTOR;
-        return length > content.getInt(at + RedoFrame.ENTRIES) * RedoFrame.ENTRY
-                && BitFlip.locate(frameCrc(at), content.getInt(at + Integer.BYTES), laterBytes) >= 0;
+        long found = BitFlip.locate(frameCrc(at), content.getInt(at + Integer.BYTES), laterBytes);
+        boolean hasData = length > content.getInt(at + RedoFrame.ENTRIES) * RedoFrame.ENTRY;
+        return hasData && found >= 0 ? at + RedoFrame.SECTOR + (int) found : -1;
+    }
+
+    /** By its own CRC, one torn frame of 4 MiB in 128 looks like a flipped bit. Correcting that bit leaves its batches invalid. */
+    private boolean batchesConfirmFlip(int at, int wrongByte) {
+        boolean confirmed = false;
+        for (int bit = 0; bit < Byte.SIZE && !confirmed; bit++) {
+            flip(wrongByte, bit);
+            confirmed = isWhole(at) && hasValidBatches(at);
+            flip(wrongByte, bit);
+        }
+        return confirmed;
+    }
+
+    /** Logs journal only whole batches, so a frame's data is one run of them. */
+    private boolean hasValidBatches(int at) {
+        int table = at + RedoFrame.HEADER;
+        int from = table + content.getInt(at + RedoFrame.ENTRIES) * RedoFrame.ENTRY;
+        int to = table + content.getInt(at + RedoFrame.LENGTH);
+        BatchCursor batches = new BatchCursor().wrap(Unpooled.wrappedBuffer(content.array()), from, to);
+        while (batches.next() == BatchCursor.Step.BATCH) {
+            if (!batches.batch().isCrcValid()) {
+                return false;
+            }
+        }
+        return batches.position() == to;
     }
 
     /** Whether the lap's next frame would begin here if one bit were another. */

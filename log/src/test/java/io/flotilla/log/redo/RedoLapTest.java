@@ -2,7 +2,11 @@ package io.flotilla.log.redo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.Batches;
 import io.flotilla.log.model.GroupId;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -137,6 +141,40 @@ class RedoLapTest {
         RedoLap lap = RedoLap.read(flipped(whole, 1024 * Byte.SIZE), DIRECTORY);
         assertThat(lap.isDamaged()).isFalse();
         assertThat(lap.bytes(lap.entries().get(0))).isEqualTo(ByteBuffer.wrap(whole, 1025 - length, length));
+    }
+
+    @Test
+    void aFlippedBitBeyondTheLastFramesFirstSectorIsAmbiguous() {
+        byte[] batches = batches();
+        byte[] whole = file(first(6, 0), frameOf(batches));
+        for (int place = 1024; place < 512 + batches.length; place++) {
+            RedoLap lap = RedoLap.read(flipped(whole, place * Byte.SIZE + place % Byte.SIZE), DIRECTORY);
+            assertThat(lap.isAmbiguous()).as("byte %s", place).isTrue();
+        }
+    }
+
+    @Test
+    void aTornFrameWhoseCrcIsOneBitOffByChanceIsOnlyTorn() {
+        byte[] torn = batches();
+        Arrays.fill(torn, 1024, 1536, (byte) 0x55);
+        RedoLap lap = RedoLap.read(flipped(file(first(6, 0), frameOf(torn)), 3000 * Byte.SIZE), DIRECTORY);
+        assertThat(lap.isAmbiguous()).isFalse();
+        assertThat(lap.isDamaged()).isFalse();
+        assertThat(lap.entries()).isEmpty();
+    }
+
+    private static byte[] batches() {
+        ByteBuf all = Unpooled.wrappedBuffer(Batches.zeros(2000), Batches.leaderChange(1, 2), Batches.zeros(1000));
+        byte[] bytes = ByteBufUtil.getBytes(all);
+        all.release();
+        return bytes;
+    }
+
+    private static byte[] frameOf(byte[] batches) {
+        RedoFrame frame = new RedoFrame();
+        frame.clear();
+        frame.add(GROUP, 0, 0, new ByteBuffer[] {ByteBuffer.wrap(batches)}, 1);
+        return bytes(frame, 6, 1);
     }
 
     @Test
