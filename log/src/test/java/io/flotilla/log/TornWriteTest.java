@@ -86,6 +86,28 @@ class TornWriteTest extends RecoveryFixture {
         fixture.close();
     }
 
+    /** The intact batch between the zeros stands for one that the redo journal has restored. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void zerosAtTheEndAreAmbiguousIfTheSnapshotCoversTheirStart(boolean startEarlier) throws IOException {
+        fixture.open();
+        fixture.log.committed(append(1));
+        fixture.close();
+        int batch = (int) size(segment(0));
+        fixture.open();
+        append(2);
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.random(1));
+        write(segment(0), 2L * batch, ByteBuffer.allocate(batch));
+        if (startEarlier) {
+            write(segment(0), 60, ByteBuffer.allocate(batch - 60));
+        }
+        fixture.open();
+        assertThat(fixture.log.lastIndex()).isEqualTo(2);
+        assertThat(fixture.log.flags().isIncomplete()).isEqualTo(startEarlier);
+        fixture.close();
+    }
+
     @Test
     @Tag("ci")
     void aFlippedBitIsNeverATornWriteWhereverItIs() throws IOException {

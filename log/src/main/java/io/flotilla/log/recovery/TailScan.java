@@ -109,8 +109,7 @@ final class TailScan {
 
     /** Classifies the bytes at which the scan stopped. */
     LossEvidence evidence() throws IOException {
-        long position = state.active().size();
-        return torn.classify(position, state.endOffset(), position == 0 || position > start);
+        return torn.classify(state.active().size(), state.endOffset(), start);
     }
 
     /** The last batch of an ambiguous tail. */

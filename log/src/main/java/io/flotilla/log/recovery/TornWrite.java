@@ -4,6 +4,7 @@ import io.flotilla.log.fs.BitFlip;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.TornTail;
 import io.flotilla.log.meta.LastStop;
+import io.flotilla.log.segment.BatchFileScan;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.verdict.LossEvidence;
 import io.flotilla.log.verdict.VoteFloor;
@@ -42,21 +43,30 @@ final class TornWrite {
      * Classifies the bytes from a position on, where no intact batch begins.
      *
      * @param offset base offset of the batch that belongs there
-     * @param followsIntactBatch whether the bytes before are checked; if not, zeros may be the end of a larger corruption
+     * @param checkedFrom the batches from here to the position are intact
      */
-    LossEvidence classify(long position, long offset, boolean followsIntactBatch) throws IOException {
+    LossEvidence classify(long position, long offset, long checkedFrom) throws IOException {
         if (lastStop == LastStop.CLEAN) {
             return LossEvidence.CORRUPT_TAIL;
         }
         long writtenEnd = writtenEnd(position);
         if (isUnfinished(position, offset, writtenEnd)) {
-            return followsIntactBatch || writtenEnd > position
+            return writtenEnd > position || followsIntactBatches(position, checkedFrom)
                     ? LossEvidence.UNFINISHED_WRITE
                     : LossEvidence.AMBIGUOUS_TAIL;
         }
         return lastStop.mayHaveLostSectors() && mayLackSectors(position, offset)
                 ? LossEvidence.AMBIGUOUS_TAIL
                 : LossEvidence.CORRUPT_TAIL;
+    }
+
+    /**
+     * Zeros may be the end of a larger corruption, whose middle the redo journal has restored. So this reads the rest of the segment too,
+     * which only a tail of nothing but zeros needs.
+     */
+    private boolean followsIntactBatches(long position, long checkedFrom) throws IOException {
+        return position == 0
+                || position > checkedFrom && new BatchFileScan(file, 0, checkedFrom).run(batch -> null) == null;
     }
 
     /** Follows the headers of an ambiguous tail, which begins at the state's end, to the last batch that has its full length. */
