@@ -90,7 +90,7 @@ final class Rereplication {
         if (!committed && replica.id().equals(PartitionId.METADATA)) {
             return true;
         }
-        replica.beginAnew("it has entries that a forced recovery gave up, so it is re-replicated");
+        replica.beginAnew("it may have entries that a forced recovery gave up, so it is re-replicated");
         return false;
     }
 

@@ -93,6 +93,9 @@ final class Following {
         if (message instanceof SnapshotRequest snapshot && contradicts(snapshot.lastIndex(), snapshot.lastTerm())) {
             return snapshot.lastIndex();
         }
+        if (message instanceof SnapshotRequest snapshot && mayHideConflict(snapshot)) {
+            return log.commitIndex() > 0 ? log.commitIndex() : log.lastIndex();
+        }
         if (message instanceof AppendRequest request) {
             if (contradicts(request.prevIndex(), request.prevTerm())) {
                 return request.prevIndex();
@@ -104,6 +107,13 @@ final class Following {
             }
         }
         return 0;
+    }
+
+    /** A snapshot beyond this log's end includes its committed entries only if it ends in the same history, in no earlier term. */
+    private boolean mayHideConflict(SnapshotRequest snapshot) {
+        return snapshot.lastIndex() > log.lastIndex()
+                && (snapshot.lastTerm() < log.lastTerm()
+                        || RecoveryTerms.isRecoveryBetween(log.lastTerm(), snapshot.lastTerm()));
     }
 
     /** Whether this log has, or had before its start moved, an entry of another term at an index. */

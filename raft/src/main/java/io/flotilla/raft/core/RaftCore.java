@@ -223,7 +223,7 @@ public final class RaftCore implements QuorumView {
         roles.learnRecovery(term);
     }
 
-    /** An index at which a leader's message shows that a forced recovery gave up this log's entry; 0 if it shows none. */
+    /** An index whose entry a forced recovery gave up, as a leader's message shows or its snapshot may hide; otherwise 0. */
     public long supersededIndex(RaftMessage message) {
         return following.supersededIndex(message);
     }

@@ -39,7 +39,7 @@ public interface GroupListener {
     }
 
     /**
-     * A forced recovery gave up entries of this log.
+     * A forced recovery gave up entries of this log, or may have.
      *
      * @param committed whether this replica knows them to be committed; it cannot keep its log then
      * @return true to truncate them; false to drop the leader's message and replace the replica with an empty one

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
+import io.flotilla.raft.message.SnapshotRequest;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
 import io.flotilla.raft.quorum.Configuration;
@@ -221,7 +222,7 @@ class ForcedConfigurationTest {
     }
 
     @Test
-    void anOldLogIsSupersededOnlyIfItReachesPastTheRecovery() {
+    void anOldLogIsSupersededOnlyIfItMayReachPastTheRecovery() {
         RaftCore old = survivor();
         int term = RecoveryTerms.next(1, 0);
         old.step(2, AppendRequest.probe(1, 2, 1, 2));
@@ -230,6 +231,11 @@ class ForcedConfigurationTest {
         assertThat(old.supersededIndex(AppendRequest.probe(term, 2, 1, 0))).isZero();
         assertThat(old.supersededIndex(AppendRequest.probe(term, 3, term, 0))).isZero();
         assertThat(old.supersededIndex(AppendRequest.probe(term, 2, term, 0))).isEqualTo(2);
+        assertThat(old.supersededIndex(new SnapshotRequest(term, 9, 1, old.configuration(), 0, 1, 0, 0)))
+                .isZero();
+        assertThat(old.supersededIndex(new SnapshotRequest(term, 9, term, old.configuration(), 0, 1, 0, 0)))
+                .as("a snapshot from after the recovery hides where the histories split")
+                .isPositive();
         old.compacted(3);
         assertThat(old.supersededIndex(AppendRequest.probe(term, 1, term, 0)))
                 .as("before the log's start")
