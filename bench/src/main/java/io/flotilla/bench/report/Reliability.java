@@ -28,7 +28,8 @@ record Reliability(Comparison comparison, Workload workload, String key) {
         Spread ours = Spread.of(rounds(FLOTILLA, key));
         Spread theirs = Spread.of(rounds(KAFKA, key));
         boolean farApart = 2 * ours.max() < theirs.min() || 2 * theirs.max() < ours.min();
-        return farApart || (isNarrow(ours) && isNarrow(theirs));
+        boolean coldRate = key.endsWith("_s") && !(isWarm(FLOTILLA) && isWarm(KAFKA));
+        return farApart || (isNarrow(ours) && isNarrow(theirs) && !coldRate);
     }
 
     private boolean isSound(SystemUnderTest system) {
@@ -38,10 +39,13 @@ record Reliability(Comparison comparison, Workload workload, String key) {
         boolean unmarked =
                 Caveats.of(comparison, system, workload.option(), key).isEmpty();
         if (key.startsWith("cpu_")) {
-            return unmarked
-                    || comparison.median(system, workload, Jvms.COMPILER_SHARE).orElse(100) <= MAX_COMPILER_SHARE_PCT;
+            return unmarked || (!rounds(system, Jvms.COMPILER_SHARE).isEmpty() && isWarm(system));
         }
         return unmarked && !(key.contains("p99") && stalled(system));
+    }
+
+    private boolean isWarm(SystemUnderTest system) {
+        return comparison.median(system, workload, Jvms.COMPILER_SHARE).orElse(0) <= MAX_COMPILER_SHARE_PCT;
     }
 
     private boolean stalled(SystemUnderTest system) {

@@ -17,6 +17,8 @@ class ReliabilityTest {
         "mb_s, 90 100 120, '', true",
         "mb_s, 100 100, '', false",
         "mb_s, 70 100 100, '', false",
+        "mb_s, 90 90 90, compiler_share_pct=30, false",
+        "mb_s, 9 9 9, compiler_share_pct=30, true",
         "gap_ms_max, 2 3 9, '', true",
         "p99_ms, 9 9 9, '', true",
         "p99_ms, 9 9 9, control_disk_stall_ms=300, false",
