@@ -186,7 +186,7 @@ public final class PartitionLog extends LogView {
     /** Syncs, in the background, whatever write caching has left unsynced. */
     public void sync() {
         if (isUsable() && disk().syncedIndex() < lastIndex()) {
-            writer.settle();
+            writer.requestSync();
         }
     }
 

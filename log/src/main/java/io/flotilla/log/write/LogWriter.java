@@ -133,6 +133,12 @@ public final class LogWriter extends RedoTarget {
         return fitsRedo(bytes) ? REDO_COST_BYTES : flusher.syncCostBytes() + file.journaledBytes();
     }
 
+    /** Syncs all queued and written appends in the next round, even with write caching. */
+    public void requestSync() {
+        then(() -> {});
+        kick();
+    }
+
     /** Queues a step; what was queued before is durable when it runs. */
     void then(Step step) {
         queue.addStep(step, null);
