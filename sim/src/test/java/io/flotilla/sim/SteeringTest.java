@@ -36,6 +36,7 @@ class SteeringTest {
 
     private final CalmCluster cluster = new CalmCluster();
     private SimClient client = newClient("application");
+    private boolean foundLeader;
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true"})
@@ -209,12 +210,13 @@ class SteeringTest {
         metadata(12, topics);
         Directory directory = new Directory(client, 3);
         keepRefreshing(directory, List.of(topics));
-        cluster.world.runUntil(
-                () -> directory.leader(ORDERS) == cluster.leaderOf("orders-0"), 7, () -> "the client finds no leader");
+        cluster.world.runUntil(() -> foundLeader, 7, () -> "the client finds no leader");
     }
 
     private void keepRefreshing(Directory directory, List<String> topics) {
         client.after(100, () -> {
+            // A guessed leader lasts only until the next response, so check each one.
+            foundLeader |= directory.leader(ORDERS) == cluster.leaderOf("orders-0");
             directory.refresh(topics);
             keepRefreshing(directory, topics);
         });
