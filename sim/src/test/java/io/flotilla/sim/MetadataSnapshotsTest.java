@@ -214,7 +214,7 @@ class MetadataSnapshotsTest {
         assertThat(forceMetadata(1)).contains("snapshot");
     }
 
-    /** The recovery loses a move from broker 2 to broker 1. A snapshot hides from both that their history has ended. */
+    /** The recovery loses a move from broker 2 to broker 1. A snapshot hides from both where their history has ended. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void brokersThatMissAnUnsafeRecoveryAndASnapshotDeleteNothingAndPresumeNothing(boolean keepRunning)
@@ -244,8 +244,11 @@ class MetadataSnapshotsTest {
         changeUntilDropped();
 
         cluster.network.unblockAll();
-        cluster.broker(1).start();
-        cluster.broker(2).start();
+        List<SimBroker> old = List.of(cluster.broker(1), cluster.broker(2));
+        // A broker that starts with superseded metadata stops by itself.
+        old.forEach(broker -> broker.onDecommission(() -> true, () -> {}));
+        old.forEach(SimBroker::start);
+        old.forEach(this::restartOnceSuperseded);
         cluster.runUntil(() -> IntStream.of(1, 2)
                 .allMatch(id -> cluster.image(id).offset() == cluster.image(3).offset()));
         cluster.run(5_000);
@@ -255,6 +258,16 @@ class MetadataSnapshotsTest {
         assertThat(cluster.broker(2).broker().replicas().get(moved).isLeading())
                 .as("an empty replica leads")
                 .isFalse();
+    }
+
+    private void restartOnceSuperseded(SimBroker broker) {
+        cluster.runUntil(() -> !broker.isRunning()
+                || (metadata(broker.id()) != null && metadata(broker.id()).isFailed()));
+        if (broker.isRunning()) {
+            broker.stop();
+            cluster.runUntil(() -> !broker.isRunning());
+        }
+        broker.start();
     }
 
     /** Returns why a broker refuses to continue the metadata alone, or null. */
