@@ -18,6 +18,7 @@ public final class Fuzz {
             Map.entry("undo-lists", "io.flotilla.broker.tier.undo.UndoListFuzzer"),
             Map.entry("directory-files", "io.flotilla.log.dir.DirectoryFileFuzzer"),
             Map.entry("responses", "io.flotilla.fuzz.ResponseFuzzer"),
+            Map.entry("payloads", "io.flotilla.fuzz.PayloadFuzzer"),
             Map.entry("connect-types", "io.flotilla.schemas.model.ConnectTypeFuzzer"),
             Map.entry("rule-files", "io.flotilla.cli.apply.RuleFileFuzzer"),
             Map.entry("saved-state", "io.flotilla.broker.clusterbackup.SavedStateFuzzer"),

@@ -10,6 +10,7 @@ import io.flotilla.log.index.IndexFiles;
 import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.index.SegmentIndex;
 import io.flotilla.log.meta.ScrubPosition;
+import io.flotilla.log.redo.RedoLapCheck;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Sealed index files and the scrub's position are refused, or survive a round trip. Of unsealed index files, recovery keeps only entries
- * that rise and lie within the segment.
+ * that rise and lie within the segment. Each input also goes to {@link RedoLapCheck}.
  */
 public final class LogFileFuzzer {
     private static final Path DIRECTORY = Path.of("/data");
@@ -42,13 +43,14 @@ public final class LogFileFuzzer {
         for (int i = 1; i <= 3; i++) {
             indexes.putLong(10L * i).putInt(i);
         }
-        return List.of(indexes.array(), ("1 " + new UUID(1, 2) + " 3 4\n").getBytes(UTF_8));
+        return List.of(indexes.array(), RedoLapCheck.seed(), ("1 " + new UUID(1, 2) + " 3 4\n").getBytes(UTF_8));
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws IOException {
         FileSystem files = new MemoryFileSystem();
         files.createDirectories(DIRECTORY);
         checkScrubPosition(files, input);
+        RedoLapCheck.check(input);
         if (input.length > 0) {
             int split = Math.min(input.length, 1 + Byte.toUnsignedInt(input[0]) * IndexFiles.OFFSET_ENTRY);
             byte[] offsets = Arrays.copyOfRange(input, 1, split);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class ElectionWitness {
-    private static final int MAX_REASON_BYTES = 300;
+    static final int MAX_REASON_BYTES = 300;
 
     private final RaftCore core;
     private final int nodeId;
@@ -109,7 +109,7 @@ final class ElectionWitness {
         expected = new ElectionCause(kind, leader, reason);
     }
 
-    private static String read(ByteBuf payload) {
+    static String read(ByteBuf payload) {
         return payload.toString(payload.readerIndex(), Math.min(payload.readableBytes(), MAX_REASON_BYTES), UTF_8);
     }
 }

@@ -98,7 +98,7 @@ final class FullFollowers {
         }
     }
 
-    private static DiskSpace spaceIn(ByteBuf payload) {
+    static DiskSpace spaceIn(ByteBuf payload) {
         int level = payload.isReadable() ? payload.getUnsignedByte(payload.readerIndex()) : 0;
         return LEVELS.get(Math.min(level, LEVELS.size() - 1));
     }

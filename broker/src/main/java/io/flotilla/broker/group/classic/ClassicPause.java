@@ -39,7 +39,7 @@ public final class ClassicPause {
         return member != null && (member.confirmedPause || !claimsPartitions(member.metadata(group.protocol)));
     }
 
-    private static boolean claimsPartitions(byte[] subscription) {
+    static boolean claimsPartitions(byte[] subscription) {
         ByteBuf in = Unpooled.wrappedBuffer(subscription);
         try {
             // Version 1 added the owned partitions, and later versions only append fields.

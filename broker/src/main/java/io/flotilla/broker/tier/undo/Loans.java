@@ -13,6 +13,7 @@ import io.flotilla.log.remote.RemoteObject;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,18 @@ public record Loans(ObjectStore store, MetadataImage image, long nowMs) {
     private static final long PENDING_MS = TimeUnit.DAYS.toMillis(1);
 
     private static final Pattern KEY = Pattern.compile(".*/loans/(\\d{1,9})/([\\w-]{22})/\\d+-0*(\\d{1,18})");
+
+    /** A loan's object is empty: its key holds all of this. */
+    record Loan(int partition, UUID borrower, long sinceMs) {
+        static Optional<Loan> parse(String key) {
+            return Optional.of(KEY.matcher(key))
+                    .filter(Matcher::matches)
+                    .map(parts -> new Loan(
+                            Integer.parseInt(parts.group(1)),
+                            Ids.parse(parts.group(2)),
+                            Long.parseLong(parts.group(3))));
+        }
+    }
 
     /** Protects the objects from their owners' sweeps. Another cluster's objects get no protection. */
     public void borrow(Origin borrower, Stream<RemoteObject> objects) throws ObjectStoreException {
@@ -65,17 +78,16 @@ public record Loans(ObjectStore store, MetadataImage image, long nowMs) {
     private Set<String> lentKeys(UUID owner, String folder) throws IOException {
         String prefix = Origin.topicPrefix(image.clusterId(), owner);
         Set<String> lent = new HashSet<>();
-        for (ObjectStore.Listed loan : new Folders(store).listAll(folder)) {
-            Matcher parts = KEY.matcher(loan.key());
-            if (parts.matches() && isOpen(Ids.parse(parts.group(2)), Long.parseLong(parts.group(3)))) {
-                Origin borrower =
-                        new Origin(image.clusterId(), Ids.parse(parts.group(2)), Integer.parseInt(parts.group(1)));
+        for (ObjectStore.Listed listed : new Folders(store).listAll(folder)) {
+            Loan loan = Loan.parse(listed.key()).orElse(null);
+            if (loan != null && isOpen(loan.borrower(), loan.sinceMs())) {
+                Origin borrower = new Origin(image.clusterId(), loan.borrower(), loan.partition());
                 List<String> needed = neededKeys(borrower)
                         .filter(key -> key.startsWith(prefix))
                         .toList();
                 if (!needed.isEmpty()) {
                     lent.addAll(needed);
-                    lent.add(loan.key());
+                    lent.add(listed.key());
                 }
             }
         }

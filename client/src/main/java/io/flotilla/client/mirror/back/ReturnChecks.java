@@ -5,6 +5,7 @@ import io.flotilla.client.mirror.verify.ReturnComparison;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -65,10 +66,9 @@ final class ReturnChecks {
     private void compareUnconfirmed(ReturnPartition partition, ClusterView.@Nullable Commit saved, long commonStart) {
         long confirmed = partition.promotedAt;
         long claimed = partition.promotedAt;
-        if (saved != null && saved.metadata().matches(partition.topic.id() + " \\d{1,18}")) {
-            confirmed = Math.max(
-                    confirmed,
-                    Long.parseLong(saved.metadata().substring(saved.metadata().indexOf(' ') + 1)));
+        long noted = saved == null ? -1 : confirmedOffset(saved.metadata(), partition.topic.id());
+        if (saved != null && noted >= 0) {
+            confirmed = Math.max(confirmed, noted);
             claimed = Math.max(claimed, saved.offset());
         }
         if (Math.min(commonStart, partition.position) > claimed) {
@@ -78,6 +78,13 @@ final class ReturnChecks {
         } else {
             difference(partition, confirmed, () -> {}).ifPresent(partition::blockForStrayProducer);
         }
+    }
+
+    /** Returns -1 unless {@link #claim} wrote the metadata for this topic. */
+    static long confirmedOffset(String metadata, UUID topicId) {
+        return metadata.matches(topicId + " \\d{1,18}")
+                ? Long.parseLong(metadata.substring(metadata.indexOf(' ') + 1))
+                : -1;
     }
 
     /** Compares all that has returned. A compacted partition is compared whole, which finds keys that only Kafka still has. */
