@@ -16,6 +16,7 @@
       <span class="key mono">@if(record.key() != null)<span class="hidden-label">Key </span>${rendering.line(record.key())}@endif</span>
       <span class="value mono">
         @template.records.outcome(outcome = outcome)
+        @if(!record.isSearchable())<span class="badge info">Too many headers to search</span>@endif
         @if(record.value() == null)<span class="badge">Tombstone</span>@else<span class="hidden-label">Value </span><bdi>${rendering.line(record.value())}</bdi>@endif
       </span>
     @else

@@ -1,5 +1,5 @@
 # Whether a group is paused, and what its pause still waits for. The broker first catches up with the cluster metadata,
-# also if it then answers NOT_COORDINATOR.
+# also if it then answers NOT_COORDINATOR. If it cannot, and knows of no pause, it answers COORDINATOR_NOT_AVAILABLE.
 api 32160 DescribeGroupPause versions 0 flexible 0+
 request
   groupId        string

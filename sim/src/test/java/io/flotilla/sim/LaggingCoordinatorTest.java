@@ -12,6 +12,8 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
+import io.flotilla.wire.message.DescribeGroupPauseRequest;
+import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
@@ -156,8 +158,7 @@ class LaggingCoordinatorTest {
         assertThat(cluster.await(committed())).isEqualTo(5);
     }
 
-    @Test
-    void theFirstMemberOfAPausedGroupGetsNoPartitions() {
+    private void pauseUnnoticed() {
         assertThat(cluster.await(commit(5))).isEqualTo(ErrorCode.NONE);
         cluster.network.block(SimBroker.host(controller), SimBroker.host(coordinator));
         assertDone(
@@ -166,7 +167,28 @@ class LaggingCoordinatorTest {
                 IncrementalAlterConfigsResponse.class,
                 answer -> answer.responses().get(0).errorCode());
         assertThat(cluster.image(coordinator).groupConfigs(group)).isEmpty();
+    }
 
+    private ErrorCode describePause(int broker) {
+        return cluster.await(cluster.call(
+                broker,
+                new DescribeGroupPauseRequest(group),
+                0,
+                DescribeGroupPauseResponse.class,
+                answer -> ErrorCode.of(answer.errorCode())));
+    }
+
+    @Test
+    void aBrokerThatMayHaveMissedAPauseSaysSo() {
+        pauseUnnoticed();
+        assertThat(describePause(third)).isEqualTo(ErrorCode.NOT_COORDINATOR);
+        cluster.network.block(SimBroker.host(third), SimBroker.host(coordinator));
+        assertThat(describePause(coordinator)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    @Test
+    void theFirstMemberOfAPausedGroupGetsNoPartitions() {
+        pauseUnnoticed();
         ConsumerGroupHeartbeatRequest join = ConsumerGroupHeartbeatRequest.builder()
                 .groupId(group)
                 .memberId("m")

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterMirrorRequest;
+import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Partition;
 import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
@@ -231,11 +233,26 @@ class MirrorFromKafkaTest extends MirrorScenario {
         source.end++;
         source.append(plain("b"));
         source.settings.put("delete.retention.ms", "3600000");
-        cluster.runUntil(() -> replica(leader(STANDBY)).config().deleteRetentionMs() == 3_600_000);
+        Runnable raise =
+                () -> cluster.runUntil(() -> replica(leader(STANDBY)).config().deleteRetentionMs() == 3_600_000);
+        assertThat(LoggedWarnings.of("io.flotilla.broker.mirror.link", raise))
+                .singleElement()
+                .asString()
+                .contains("over 3000 ms behind", "flotilla mirror verify kafka");
         source.error = ErrorCode.NONE;
         assertStopped("too-far-behind", "0=a");
         assertThat(awaitState(STOPPED).problem())
                 .contains("for only 3000 ms", "delete.retention.ms", "delete the topic here");
+    }
+
+    @Test
+    void aNamedTopicThatTheSourceDoesNotShowIsReported() {
+        var create =
+                AlterMirrorRequest.builder().link("kafka").topics("t|hidden").build();
+        assertThat(cluster.await(cluster.call(1, create, 0, AlterMirrorResponse.class, AlterMirrorResponse::warnings)))
+                .singleElement()
+                .asString()
+                .contains("no topic hidden", "DESCRIBE");
     }
 
     @Test

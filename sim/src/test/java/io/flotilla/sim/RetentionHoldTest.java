@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retention and real coordinators. Broker 3 leads the topic, which has five records and a marker, and broker 2 coordinates the groups. */
 class RetentionHoldTest {
@@ -56,10 +58,11 @@ class RetentionHoldTest {
     private void expireAllUnlessHeldBy(String groups) {
         var request = ConfigRequests.topic(
                 PARTITION.topic(), Map.of("retention.bytes", "0", "retention.hold.groups", groups));
-        assertThat(cluster.ask(request, IncrementalAlterConfigsResponse.class, response -> response.responses()
+        assertThat(producer.ask(LEADER, request, 1, IncrementalAlterConfigsResponse.class)
+                        .responses()
                         .get(0)
-                        .errorCode()))
-                .isEqualTo(ErrorCode.NONE);
+                        .errorCode())
+                .isZero();
     }
 
     private void commit(String group, long offset) {
@@ -148,12 +151,7 @@ class RetentionHoldTest {
         expireAllUnlessHeldBy("g,queue");
         cluster.broker(1).kill();
         assertThat(logStart()).isZero();
-        var release = ConfigRequests.topic(PARTITION.topic(), Map.of("retention.hold.groups", "g"));
-        assertThat(producer.ask(LEADER, release, 1, IncrementalAlterConfigsResponse.class)
-                        .responses()
-                        .get(0)
-                        .errorCode())
-                .isZero();
+        expireAllUnlessHeldBy("g");
         assertThat(logStart()).isEqualTo(4);
         assertThat(expired("late")).isEqualTo(3);
     }
@@ -175,6 +173,25 @@ class RetentionHoldTest {
         loseTheCoordinator();
         expireAllUnlessHeldBy("");
         assertThat(logStart()).isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, COORDINATOR})
+    void aDeletionWithoutACoordinatorWarnsThatItsReportIsIncomplete(int lost) {
+        start();
+        commit("g", 2);
+        seekQueue(2);
+        assertThat(warningsOfExpiryUnlessHeldBy("g")).isEmpty();
+        cluster.broker(lost).kill();
+        assertThat(warningsOfExpiryUnlessHeldBy("")).anyMatch(line -> line.contains("below 6 may expire unread"));
+        assertThat(logStart()).isEqualTo(6);
+    }
+
+    private List<String> warningsOfExpiryUnlessHeldBy(String groups) {
+        return LoggedWarnings.of("io.flotilla.broker.lag", () -> {
+            expireAllUnlessHeldBy(groups);
+            cluster.run(5_000);
+        });
     }
 
     @Test

@@ -6,6 +6,7 @@ import static io.flotilla.broker.config.properties.BrokerProperties.NODE_ID;
 import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.listeners.Listeners;
 import io.flotilla.broker.config.listeners.NameCollisions;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.config.properties.LogProperties;
@@ -36,6 +37,9 @@ public final class ConfigReader {
             List.of(ValueType.BOOLEAN, ValueType.SHORT, ValueType.INT, ValueType.LONG, ValueType.DOUBLE);
     private static final String ALONE = "This broker forms a cluster of its own, because Flotilla has no ZooKeeper."
             + " Set controller.quorum.voters=ID@host:port,... on every broker, or remove zookeeper.connect to run it alone";
+    private static final String NO_ACLS =
+            "ACLs are off, so every user may do everything, even change other users' SCRAM passwords;"
+                    + " set authorizer.class.name and super.users";
 
     private final ConfigDraft draft;
     private final IgnoredSettings ignored = new IgnoredSettings();
@@ -137,9 +141,17 @@ public final class ConfigReader {
         return draft.entries.containsKey("zookeeper.connect") && !draft.isSet(BrokerProperties.VOTERS);
     }
 
+    private boolean hasLoginsWithoutAcls(Listeners listeners) {
+        return draft.get(AuthorizerProperties.AUTHORIZER) == null
+                && listeners.all().stream()
+                        .anyMatch(listener ->
+                                listener.servesClients() && listener.protocol().usesSasl());
+    }
+
     private Optional<String> warning(Listeners listeners) {
         return Stream.of(
                         expectsZooKeeper() ? List.of(ALONE) : List.<String>of(),
+                        hasLoginsWithoutAcls(listeners) ? List.of(NO_ACLS) : List.<String>of(),
                         NameCollisions.warnings(listeners),
                         kafkaVariables.warnings(),
                         ignored.warning().stream().toList())

@@ -4,6 +4,8 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.PartitionReaders;
@@ -11,6 +13,7 @@ import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListReadersRequest;
 import io.flotilla.wire.message.ListReadersResponse;
 import java.util.ArrayList;
@@ -21,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,10 +118,17 @@ public final class ReaderSurvey implements PartitionReaders {
                 view.aliveBrokers(view.image()),
                 broker -> Futures.orElse(
                         brokers.askBroker(broker.id(), ApiKey.LIST_READERS, request),
-                        ListReadersResponse.builder().build(),
+                        ListReadersResponse.builder()
+                                .errorCode(ErrorCode.REQUEST_TIMED_OUT.code())
+                                .build(),
                         loop,
                         TIMEOUT_MS));
         Futures.then(responses, loop, all -> {
+            if (all.stream().anyMatch(response -> response.errorCode() != ErrorCode.NONE.code())
+                    || lacksLeader(TopicNames.CONSUMER_OFFSETS)
+                    || lacksLeader(TopicNames.SHARE_GROUP_STATE)) {
+                questions.forEach(this::warnOfUnknownReaders);
+            }
             Map<PartitionId, Map<String, Long>> positions = new HashMap<>();
             // Two brokers may answer for a group whose coordinator moves.
             all.stream().flatMap(response -> response.readers().stream()).forEach(reader -> positions
@@ -126,6 +137,13 @@ public final class ReaderSurvey implements PartitionReaders {
             questions.forEach(each ->
                     each.answer().complete(positions.getOrDefault(each.replica().id(), Map.of())));
         });
+    }
+
+    private boolean lacksLeader(String topicName) {
+        TopicInfo topic = view.image().topic(topicName);
+        return topic != null
+                && IntStream.range(0, topic.partitions())
+                        .anyMatch(partition -> !view.partition(topic, partition).hasLeader());
     }
 
     /** Moves the positions just below the due offset to their next record, one read at a time. */
@@ -140,6 +158,14 @@ public final class ReaderSurvey implements PartitionReaders {
                             moved.replaceAll((group, position) -> position == offset ? first.offset() : position));
         }
         return Futures.orElse(reads.thenApply(nothing -> moved), positions, loop, TIMEOUT_MS);
+    }
+
+    private void warnOfUnknownReaders(Question question) {
+        logThrottle.log(
+                LOG.atWarn(),
+                "{}: offsets below {} may expire unread without a report, because a coordinator is unavailable. Check the groups that lagged",
+                question.replica().name(),
+                question.dueOffset());
     }
 
     private void warnOfUnknownHolders(ReplicaView replica, Map<String, Long> positions) {

@@ -114,7 +114,8 @@ class MovingGroupsTest {
         assertThat(run(0, "mirror check --topics d-in --source " + there.address()))
                 .contains("--topics '" + all + "'");
         String advice = "`flotilla mirror update d --topics '" + all + "'`";
-        assertThat(run(0, here, "mirror create d --topics d-in --groups d-app")).contains(advice);
+        assertThat(run(0, here, "mirror create d --topics d-in --groups d-app|d-hidden"))
+                .contains(advice, "finds no group d-hidden to");
         await("mirror status d", "caught up");
         assertThat(run(0, here, "mirror promote d")).contains(advice).doesNotContain("still active");
 

@@ -145,12 +145,16 @@ public final class GroupPause {
 
     private Optional<String> awaitedByLeaders(Group group) {
         // The request makes each leader learn of the pause before it counts.
-        client.retry(() -> client.metadata(group.topics(), false).topics().stream()
+        Optional<Integer> stale = client.retrying(() -> client.metadata(group.topics(), false).topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .map(partition -> partition.leaderId())
                 .filter(leader -> leader >= 0)
                 .distinct()
-                .forEach(this::askBroker));
+                .filter(leader -> askBroker(leader).errorCode() == ErrorCode.COORDINATOR_NOT_AVAILABLE.code())
+                .findFirst());
+        if (stale.isPresent()) {
+            return Optional.of("broker " + stale.get() + " to learn of the pause from the metadata leader");
+        }
         Map<TopicPartition, Long> counts = new HashMap<>();
         client.retrying(() -> client.call(new DescribeQueueRequest(id), DescribeQueueResponse.class))
                 .partitions()

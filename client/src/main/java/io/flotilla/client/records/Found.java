@@ -38,6 +38,11 @@ public sealed interface Found {
         public long nextOffset() {
             return offset + 1;
         }
+
+        /** False if it has too many headers. Every search then lists it. */
+        public boolean isSearchable() {
+            return headerCount <= RecordMatcher.MAX_HEADERS;
+        }
     }
 
     /** The beginning of a header. */

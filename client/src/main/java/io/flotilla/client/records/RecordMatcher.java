@@ -31,7 +31,11 @@ final class RecordMatcher {
         this.query = query;
     }
 
+    /** A record with too many headers always matches, so that a search does not silently miss it. */
     boolean matches(RecordCursor record) {
+        if (record.headerCount() > MAX_HEADERS) {
+            return true;
+        }
         return query.filter().matches(new RecordFilter.Candidate() {
             @Override
             public @Nullable ByteBuf key() {
@@ -45,7 +49,7 @@ final class RecordMatcher {
 
             @Override
             public List<RecordHeader> headers() {
-                return RecordMatcher.headers(record);
+                return record.headers();
             }
         });
     }

@@ -123,6 +123,17 @@ class RecordBrowserTest {
     }
 
     @Test
+    void aSearchListsARecordWithTooManyHeadersToSearch() {
+        for (int count : List.of(1_000, 1_001)) {
+            List<RecordHeader> headers = Collections.nCopies(count, RecordHeader.of("h", "of " + count));
+            append(0, builder -> builder.append(++time, null, null, headers));
+        }
+        assertThat(found(pages(FORWARD, "of 1001", AMPLE_BYTES)))
+                .singleElement()
+                .matches(found -> found.offset() == 1 && !((Found.Preview) found).isSearchable());
+    }
+
+    @Test
     void aPartitionWithoutLeaderIsNamedAndKeepsItsPlace() {
         PARTITIONS.forEach(partition -> append(partition, builder -> builder.append(++time, "k", "v")));
         leaderless = 1;

@@ -20,14 +20,19 @@ import org.apache.iceberg.RewriteFiles;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.relocated.com.google.common.util.concurrent.MoreExecutors;
 import org.apache.iceberg.util.JsonUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A loaded table that nothing refreshes, so a commit builds on exactly the snapshot whose progress was read. */
 public final class TableVersion implements Tables.Version {
+    private static final Logger LOG = LoggerFactory.getLogger(TableVersion.class);
+
     /** The JSON of one snapshot, without its offsets. */
     private static final long SNAPSHOT_BYTES = 1_000;
 
@@ -124,7 +129,40 @@ public final class TableVersion implements Tables.Version {
         TableMetadata.Builder updated =
                 TableMetadata.buildFrom(withoutRefs.discardChanges().build());
         metadata().refs().forEach(updated::setRef);
-        return commit(updated.removeSnapshots(new HashSet<>(snapshotIds)).build());
+        String expectedBase = metadata().metadataFileLocation();
+        if (!commit(updated.removeSnapshots(new HashSet<>(snapshotIds)).build())) {
+            return false;
+        }
+        List<String> bases = metadata().previousFiles().stream()
+                .map(TableMetadata.MetadataLogEntry::file)
+                .dropWhile(file -> !file.equals(expectedBase))
+                .toList();
+        if (bases.size() > 1) {
+            warnOfLostRefs(bases.get(bases.size() - 1), snapshotIds);
+        }
+        return true;
+    }
+
+    /** A commit cannot require that the table has no new ref, and the catalog drops a ref with its snapshot. */
+    private void warnOfLostRefs(String baseLocation, List<Long> expiredIds) {
+        try {
+            TableMetadata base = limiter.call(name, () -> TableMetadataParser.read(table.io(), baseLocation));
+            base.refs().forEach((refName, ref) -> {
+                if (expiredIds.contains(ref.snapshotId())) {
+                    LOG.warn(
+                            "Table {} has lost the new tag or branch {}, because its snapshot {} was expiring",
+                            name,
+                            refName,
+                            ref.snapshotId());
+                }
+            });
+        } catch (RuntimeException e) {
+            // The store's message may quote a secret.
+            LOG.warn(
+                    "Table {} changed while snapshots expired, and {} is unreadable. Check its new tags and branches",
+                    name,
+                    baseLocation);
+        }
     }
 
     private boolean addSnapshot(Progress next, Function<Table, SnapshotUpdate<?>> change) {

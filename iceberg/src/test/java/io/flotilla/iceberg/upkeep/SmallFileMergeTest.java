@@ -51,6 +51,21 @@ final class SmallFileMergeTest {
         VECTOR
     }
 
+    @Test
+    void aClockThatIsAheadDelaysTheMerge() {
+        lake.export(6);
+        long exported = lake.snapshot();
+        lake.skewMs = 61_000;
+        lake.step();
+        lake.step();
+        assertThat(lake.snapshot()).isEqualTo(exported);
+        assertThat(lake.upkeep.problem()).contains("over a minute ahead");
+        lake.skewMs = 0;
+        lake.settle();
+        assertThat(lake.files()).hasSize(1);
+        assertThat(lake.offsets()).isEqualTo(range(0, 12));
+    }
+
     @ParameterizedTest
     @EnumSource
     void aDeletedRowStaysDeleted(Deletion kind) throws IOException {

@@ -5,6 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.DAYS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.flotilla.iceberg.catalog.TableVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 @Tag("ci")
 final class SnapshotExpiryTest {
@@ -78,6 +84,34 @@ final class SnapshotExpiryTest {
         });
         lake.settle();
         assertThat(lake.offsets()).isEqualTo(range(0, 2));
+    }
+
+    @Test
+    void aTagThatIsLostDuringTheCommitIsReported() {
+        lake.export(1);
+        long first = lake.snapshot();
+        lake.export(2);
+        lake.server.interceptNextCommit(expiry -> {
+            lake.table()
+                    .manageSnapshots()
+                    .createTag("late", first)
+                    .createTag("kept", lake.snapshot())
+                    .commit();
+            return expiry.get();
+        });
+        Logger logger = (Logger) LoggerFactory.getLogger(TableVersion.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.WARN);
+        try {
+            lake.settle();
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(log);
+        }
+        assertThat(lake.table().refs()).containsOnlyKeys("main", "kept");
+        assertThat(log.list).singleElement().asString().contains("tag or branch late", "snapshot " + first);
     }
 
     @ParameterizedTest

@@ -52,6 +52,7 @@ final class UpkeepFixture implements Clock, AutoCloseable {
 
     TableUpkeep upkeep = newUpkeep(TOPIC, "on");
     long clockErrorMs;
+    long skewMs;
     private long elapsedMs;
 
     UpkeepFixture() throws IOException {}
@@ -177,6 +178,11 @@ final class UpkeepFixture implements Clock, AutoCloseable {
     @Override
     public long millis() {
         return System.currentTimeMillis() + elapsedMs + clockErrorMs;
+    }
+
+    @Override
+    public long skewMs() {
+        return skewMs;
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.flotilla.broker.api.group.OffsetDeleteHandler;
 import io.flotilla.broker.api.group.OffsetFetchHandler;
 import io.flotilla.broker.api.group.SyncGroupHandler;
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.coordinator.StateMemory;
@@ -151,8 +152,18 @@ public final class GroupComponent implements Component {
                 new ListGroupsHandler(groups),
                 new ListIdleGroupsHandler(groups, parts.environment().clock()),
                 new DescribeGroupsHandler(groups),
-                parts.upToDate(new DescribeGroupPauseHandler(groups)),
+                describePause(),
                 new DeleteGroupsHandler(groups));
+    }
+
+    /** Only current metadata may say that a group is not paused, so that a pause waits for a broker that has missed it. */
+    private Handler<?, ?> describePause() {
+        return new UpToDateHandler<>(
+                new DescribeGroupPauseHandler(groups),
+                parts.assignments()::refreshed,
+                (context, request) -> true,
+                (context, request) -> !PauseSetting.of(parts.metadata().image().groupConfigs(request.groupId()))
+                        .appliesAt(parts.environment().clock().millis()));
     }
 
     /** Only the metadata knows that an empty group is paused. */

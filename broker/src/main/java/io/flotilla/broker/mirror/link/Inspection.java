@@ -92,7 +92,8 @@ final class Inspection {
 
     private CompletableFuture<Result> inspect(SourceView source) {
         String pattern = Objects.requireNonNullElse(request.topics(), existing == null ? ".*" : existing.topics());
-        return services.matching(link, pattern, source.names()).thenCompose(topics -> checkReading(source, topics)
+        return services.matching(link, pattern, source.names()).thenCompose(topics -> checkReading(
+                        source, pattern, topics)
                 .thenCompose(nothing -> checkGroups(source, pattern, topics))
                 .thenCompose(nothing -> checkAcls(source))
                 .thenCompose(nothing -> checkBrokers())
@@ -103,12 +104,13 @@ final class Inspection {
                 .thenApply(nothing -> new Result(source.clusterId(), topics, adopted, warnings)));
     }
 
-    private CompletableFuture<?> checkReading(SourceView source, List<String> topics) {
+    private CompletableFuture<?> checkReading(SourceView source, String pattern, List<String> topics) {
         if (topics.isEmpty()) {
             warn(
                     "No topic of the source matches yet. The pattern must match a whole name, and the link's user needs DESCRIBE on the topic");
             return Futures.done();
         }
+        checkShown("topic", pattern, Set.copyOf(topics));
         if (source.topic(topics.get(0)).id().equals(Message.ZERO_UUID)) {
             warn(
                     "The source has no topic ids, so the link may not notice a re-created topic. Re-create none while it is mirrored");
@@ -126,6 +128,14 @@ final class Inspection {
                 .thenAccept(response -> response.topics().forEach(Inspection::requireRead))
                 .thenCompose(nothing -> source.settings(topics, (name, why) -> requireAuthorized(why)))
                 .thenAccept(settings -> new TreeMap<>(settings).forEach(this::checkSettings));
+    }
+
+    private void checkShown(String kind, String pattern, Set<String> shown) {
+        List<String> missing = LiteralNames.missing(pattern, shown);
+        if (!missing.isEmpty()) {
+            warn("The link finds no " + kind + " " + GroupTopics.some(missing)
+                    + " to copy. Check the spelling, and that its user has DESCRIBE on the " + kind);
+        }
     }
 
     private void checkSettings(String topic, MirroredSettings settings) {
@@ -154,7 +164,7 @@ final class Inspection {
         return SourceGroups.read(services, link, pattern, source).thenCompose(groups -> {
             groupsWithOffsets.addAll(groups.commits.keySet());
             if (request.groups() != null) {
-                checkOffsets(source, groups);
+                checkOffsets(source, pattern, groups);
             }
             // First, so that the limit on warnings never hides it.
             MissingTopics.describe(image, link, topicPattern, Set.copyOf(topics), groups.topics(source))
@@ -187,11 +197,14 @@ final class Inspection {
         });
     }
 
-    private void checkOffsets(SourceView source, SourceGroups groups) {
+    private void checkOffsets(SourceView source, String pattern, SourceGroups groups) {
         groups.failures.values().forEach(this::requireAuthorized);
         if (groups.commits.isEmpty() && groups.failures.isEmpty()) {
             warn("No matching group of the source has offsets yet, or the link's user lacks DESCRIBE on the groups");
-        } else if (!groups.commits.isEmpty() && !source.showsCoordinators()) {
+        } else if (groups.failures.isEmpty()) {
+            checkShown("group", pattern, groups.listed.keySet());
+        }
+        if (!groups.commits.isEmpty() && !source.showsCoordinators()) {
             warn(
                     "Give the link's user DESCRIBE on the source's topic __consumer_offsets. Without it, a promotion"
                             + " while a group has no coordinator keeps that group's older offsets, and its consumers repeat records");

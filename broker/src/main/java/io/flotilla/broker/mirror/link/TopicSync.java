@@ -1,5 +1,7 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.controller.MirrorUpdates;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Futures;
@@ -18,9 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One round's work on topics: it creates mirrors, adds partitions and follows settings. It never deletes anything. */
 final class TopicSync {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicSync.class);
+
     /** So that other commands get their turn on the controller. */
     private static final int TOPICS_AT_A_TIME = 50;
 
@@ -140,6 +146,9 @@ final class TopicSync {
                             "topic " + name + " lacks the source's " + String.join(", ", missing)
                                     + "; a link copies no validation or Iceberg settings, so choose them with `flotilla topic alter`");
         }
+        if (settings != null) {
+            warnOfRaisedTombstoneRetention(name, current, settings.copied());
+        }
         CompletableFuture<Void> followed =
                 settings == null || settings.appliedTo(current).equals(current)
                         ? Futures.done()
@@ -148,6 +157,23 @@ final class TopicSync {
                 ? followed
                 : followed.thenCompose(nothing -> update(
                         Notices.Kind.TOPIC, name, updates -> updates.addPartitions(link, mirror, source.partitions())));
+    }
+
+    /** The old value still applies to older tombstones, but only a partition's current leader remembers it. */
+    private void warnOfRaisedTombstoneRetention(String topic, Map<String, String> before, Map<String, String> after) {
+        Property<Long> retention = TopicProperties.DELETE_RETENTION_MS.property();
+        String oldMs = before.get(retention.name());
+        if (oldMs != null
+                && before.getOrDefault(TopicProperties.CLEANUP_POLICY.name(), "")
+                        .contains("compact")
+                && retention.parse(after.getOrDefault(retention.name(), oldMs)) > retention.parse(oldMs)) {
+            LOG.warn(
+                    "The source has raised delete.retention.ms of topic {}, which saves no older tombstone. If the mirror gets"
+                            + " over {} ms behind before it catches up, it can miss one. Then run: flotilla mirror verify {}",
+                    topic,
+                    oldMs,
+                    link.name());
+        }
     }
 
     private CompletableFuture<Void> update(

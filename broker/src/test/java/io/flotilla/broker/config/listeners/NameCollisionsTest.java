@@ -22,6 +22,12 @@ final class NameCollisionsTest {
     }
 
     @Test
+    void withoutAclsAUserCanTakeAnyName() {
+        assertThat(warning("sasl.enabled.mechanisms=SCRAM-SHA-512", "authorizer.class.name="))
+                .contains("change other users' SCRAM passwords", "authorizer.class.name");
+    }
+
+    @Test
     void twoIssuersNeedTwoPrefixes() {
         String second = "listener.name.b.sasl.oauthbearer.expected.issuer=partner";
         assertThat(warning(second, "listener.name.b." + PREFIX + "sso:")).contains("OAUTHBEARER on listener B");
@@ -35,6 +41,7 @@ final class NameCollisionsTest {
     private static String warning(String... lines) {
         Map<String, String> properties = new HashMap<>(Map.of(
                 "node.id", "1",
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "listeners", "A://127.0.0.1:1,B://127.0.0.1:2",
                 "listener.security.protocol.map", "A:SASL_PLAINTEXT,B:SASL_PLAINTEXT",
                 "inter.broker.listener.name", "A",
