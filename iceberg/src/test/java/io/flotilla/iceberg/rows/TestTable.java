@@ -65,6 +65,12 @@ final class TestTable implements SchemaLookup {
         return catalog.loadTable(NAME);
     }
 
+    /** Replaces the table with one whose files are in memory already. */
+    void adopt(String metadataLocation) {
+        catalog.dropTable(NAME);
+        catalog.registerTable(NAME, metadataLocation);
+    }
+
     @Override
     public Found find(SchemaId id) throws InvalidSchemaException {
         if (!schemas.containsKey(id)) {

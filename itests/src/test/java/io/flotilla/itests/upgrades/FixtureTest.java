@@ -17,6 +17,7 @@ import io.flotilla.log.inspect.Verifier;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Losses;
+import io.flotilla.testing.FixtureFiles;
 import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,8 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The present code opens a data directory of every format version and serves all of it. {@link FixtureWriter} wrote them. */
 @Tag("ci")
 final class FixtureTest {
-    static final Path FIXTURES = Path.of("src", "test", "resources", "fixtures");
-
     static IntStream formatVersions() {
         return IntStream.rangeClosed(Feature.FORMAT.lowest(), Feature.FORMAT.highest());
     }
@@ -147,13 +144,10 @@ final class FixtureTest {
     }
 
     static void unzip(int formatVersion, Path directory) throws IOException {
-        Path zip = FIXTURES.resolve("format-" + formatVersion + ".zip");
-        try (ZipInputStream in = new ZipInputStream(Files.newInputStream(zip))) {
-            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-                Path file = directory.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.copy(in, file);
-            }
+        for (var stored : FixtureFiles.read("format-" + formatVersion).entrySet()) {
+            Path file = directory.resolve(stored.getKey());
+            Files.createDirectories(file.getParent());
+            Files.write(file, stored.getValue());
         }
     }
 }

@@ -9,14 +9,13 @@ import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.SaslBroker;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FixtureFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -27,6 +26,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * <pre>
  * mvn verify -pl itests -am -Dtest=FixtureWriter -Dsurefire.failIfNoSpecifiedTests=false -Dflotilla.fixture=format-6
  * </pre>
+ *
+ * <p>Unit tests keep the states that one broker does not reach; see {@link FixtureFiles#of}.
  */
 @EnabledIfSystemProperty(named = "flotilla.fixture", matches = ".+")
 final class FixtureWriter {
@@ -64,7 +65,7 @@ final class FixtureWriter {
         assertThat(cluster.logLines(1, " ERROR ")).allMatch(line -> line.contains(RecoveryFixture.TOPIC));
         // Megabytes of random bytes, which nothing reads.
         Files.deleteIfExists(cluster.data(1).resolve(".ballast"));
-        zip(cluster.data(1), FixtureTest.FIXTURES.resolve(System.getProperty("flotilla.fixture") + ".zip"));
+        FixtureFiles.write(System.getProperty("flotilla.fixture"), contents(cluster.data(1)));
     }
 
     private void writeFirstHalf(SaslBroker source) throws Exception {
@@ -112,14 +113,13 @@ final class FixtureWriter {
         assertThat(cluster.stop(1)).isZero();
     }
 
-    private static void zip(Path directory, Path zip) throws IOException {
-        Files.createDirectories(zip.getParent());
-        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip));
-                Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-                out.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
-                Files.copy(file, out);
+    private static Map<String, byte[]> contents(Path directory) throws IOException {
+        Map<String, byte[]> contents = new HashMap<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                contents.put(directory.relativize(file).toString(), Files.readAllBytes(file));
             }
         }
+        return contents;
     }
 }

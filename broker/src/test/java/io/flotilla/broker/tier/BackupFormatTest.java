@@ -1,0 +1,134 @@
+package io.flotilla.broker.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.tier.generation.RestorePoint;
+import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.generation.SavedGeneration;
+import io.flotilla.broker.tier.undo.DeletedRange;
+import io.flotilla.broker.tier.undo.DeletedRange.Cause;
+import io.flotilla.broker.tier.undo.UndoList;
+import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.remote.EpochStart;
+import io.flotilla.log.remote.Generation;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.store.FileObjectStore;
+import io.flotilla.testing.FixtureFiles;
+import io.flotilla.wire.message.SavedCluster;
+import io.flotilla.wire.message.SavedOffsets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What format version 6 saves in the object store only in rare states keeps its meaning. */
+final class BackupFormatTest {
+    private static final String CLUSTER = "cluster";
+    private static final UUID ID = new UUID(1, 2);
+    private static final Origin ORIGIN = new Origin(CLUSTER, ID, 0);
+    private static final String STATE = Backups.clusterFolder(CLUSTER, ID);
+    private static final String OFFSETS = "cluster/-offsets/coordinator.0/";
+    private static final SavedOffsets.Offset REWOUND =
+            new SavedOffsets.Offset("billing", ID, 0, 20, "at 20", 5, "at 15");
+    private static final RemoteObject TIERED = new RemoteObject(ORIGIN, 0, 10, 1, 7, 200, 90, 5, 6);
+    private static final RemoteObject COPIED = new RemoteObject(ORIGIN, 10, 20, 1, 8, 200, 90, 5, 6);
+    private static final UndoList DELETIONS = new UndoList(Stream.of(
+                    Cause.LOG_START, Cause.COMPACTION, Cause.SWITCHED_OFF)
+            .map(cause -> new DeletedRange(1_000, cause, 2, 5, true, List.of(TIERED), List.of(new EpochStart(1, 0))))
+            .toList());
+
+    private ObjectStore store;
+
+    @BeforeEach
+    void load() throws Exception {
+        store = emptyStore();
+        for (var object : FixtureFiles.of(6, "backup", BackupFormatTest::write).entrySet()) {
+            store.put(object.getKey(), ObjectStore.Content.of(object.getValue()));
+        }
+    }
+
+    @Test
+    void aSupersededRevisionSurvivesSavesAndCountsOnlyAlone() throws IOException {
+        Backups backups = new Backups(store);
+        assertThat(topic().name()).isEqualTo("from-file-copy");
+
+        Revision next = new Revision(9, 900);
+        backups.saveCluster(CLUSTER, ID, next, clusterWith("next"));
+        assertThat(topic().name()).isEqualTo("next");
+
+        store.delete(List.of(STATE + next));
+        assertThat(topic().name()).isEqualTo("superseded");
+    }
+
+    @Test
+    void offsetsKeepTheirRewindAndTopicsTheirChosenLag() throws IOException {
+        assertThat(OffsetFolders.read(store, OFFSETS)).containsExactly(REWOUND);
+        assertThat(topic().lagsByChoice()).isTrue();
+    }
+
+    @Test
+    void anUndoListKeepsItsCausesAndTieredObjects() throws IOException {
+        assertThat(UndoList.read(store, ORIGIN)).isEqualTo(DELETIONS);
+    }
+
+    @Test
+    void aJoinedGenerationTellsTieredObjectsFromCopies() throws IOException {
+        RestorePoint base = new RestorePoints(store).base(ORIGIN).orElseThrow();
+        assertThat(base.objects()).map(base::key).containsExactly(TIERED.key(), COPIED.copyKey());
+    }
+
+    private SavedCluster.Topic topic() throws IOException {
+        return new Backups(store).cluster(CLUSTER, ID).topics().get(0);
+    }
+
+    private static Map<String, byte[]> write() throws IOException {
+        ObjectStore store = emptyStore();
+        Revision behind = new Revision(2, 50);
+        new Backups(store).saveCluster(CLUSTER, ID, new Revision(1, 100), clusterWith("superseded"));
+        new Folders(store).keepAheadOf(STATE, behind);
+        new Backups(store).saveCluster(CLUSTER, ID, behind, clusterWith("from-file-copy"));
+
+        OffsetFolders.save(store, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true));
+        DELETIONS.save(store, ORIGIN, behind);
+        Generation both = Generation.EMPTY.plus(TIERED, 1, 0, 0).plus(COPIED, 1, 0, 0);
+        SavedGeneration joined = new SavedGeneration(1, 1_000, both, true, Set.of(TIERED.nonce()));
+        new RestorePoints(store).saveBase(ORIGIN, new RestorePoint(SavedPartition.EMPTY, joined, List.of()));
+
+        Map<String, byte[]> objects = new HashMap<>();
+        for (ObjectStore.Listed object : new Folders(store).listAll("")) {
+            byte[] bytes = new byte[(int) object.size()];
+            store.get(object.key(), 0, bytes.length).get(bytes);
+            objects.put(object.key(), bytes);
+        }
+        return objects;
+    }
+
+    private static SavedCluster clusterWith(String topic) {
+        return SavedCluster.builder()
+                .topics(List.of(SavedCluster.Topic.builder()
+                        .name(topic)
+                        .lagsByChoice(true)
+                        .build()))
+                .build();
+    }
+
+    private static ObjectStore emptyStore() throws IOException {
+        MemoryFileSystem files = new MemoryFileSystem();
+        SmallFiles.createDirectories(files, Path.of("/store"));
+        return FileObjectStore.open(files, Path.of("/store"), UUID::randomUUID, () -> 0);
+    }
+}
