@@ -3,6 +3,7 @@ package io.flotilla.broker.core;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.client.BrokerRegistrar;
@@ -73,7 +74,7 @@ public final class Registration {
                     asking = false;
                     addresses.introduce(registrar.brokers());
                     if (failure != null) {
-                        onRefusal.accept(failure.getMessage());
+                        onRefusal.accept(Futures.cause(failure).getMessage());
                     }
                 });
     }
