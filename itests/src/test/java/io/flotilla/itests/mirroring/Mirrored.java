@@ -55,6 +55,10 @@ public record Mirrored(String link, Clients source, Clients target, Cli cli) {
         Await.untilAsserted(() -> {
             JsonNode status = status(topic);
             assertThat(status.get("state").asText()).as("%s", status).isEqualTo("stopped");
+            // Another partition may have stopped first.
+            assertThat(status.at("/partitions/0/cause").isTextual())
+                    .as("%s", status)
+                    .isTrue();
         });
         return status(topic).get("partitions").get(0).get("cause").asText();
     }
