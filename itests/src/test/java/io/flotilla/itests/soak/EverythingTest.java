@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link SoakRun}: once through its script, or for {@code -Dflotilla.soak.minutes=N}. {@code -Dflotilla.soak.seed=N} draws other faults. */
+/** Runs {@link SoakRun}: with one round of faults, or {@code -Dflotilla.soak.minutes=N} of them. {@code -Dflotilla.soak.seed=N} draws other faults. */
 @Tag("full")
 final class EverythingTest {
     private static final long MINUTES = Long.getLong("flotilla.soak.minutes", 0);

@@ -135,8 +135,13 @@ final class Levels {
                 deployment.directory().resolve(FILE), row, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
+    /** The time from the first sample to the last. */
+    Duration span() {
+        return times.get(times.size() - 1).minus(times.get(0));
+    }
+
     void check() {
-        if (times.get(times.size() - 1).minus(times.get(0)).compareTo(MIN_SPAN) < 0) {
+        if (span().compareTo(MIN_SPAN) < 0) {
             journal.say(
                     "resources are not checked, because the rounds took under " + MIN_SPAN.toMinutes() + " minutes");
             return;

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The script of a soak, as a program for a {@link Sandbox}: {@code SoakRun DIRECTORY SEED MINUTES PREVIOUS_CLASS_PATH}. The cluster starts
- * on the previous release, upgrades, gains a broker and loses one, and then takes rounds of all faults until the minutes are over. Exit
+ * on the previous release, upgrades, gains a broker and loses one, and then takes rounds of all faults for so many minutes. Exit
  * code 0 is a run without a violation.
  */
 final class SoakRun {
@@ -70,13 +70,21 @@ final class SoakRun {
         faults.restartStandby();
         replaceBroker();
         faults.spare(WITNESSES);
-        do {
+        playRounds(length);
+        check();
+    }
+
+    /** Plays one whole round, and then further faults until the samples span this length. */
+    private void playRounds(Duration length) throws Exception {
+        for (boolean isFirst = true; ; isFirst = false) {
             for (Journal.Step fault : faults.round()) {
+                if (!isFirst && levels.span().compareTo(length) >= 0) {
+                    return;
+                }
                 fault.run();
                 levels.sample();
             }
-        } while (journal.elapsed().compareTo(length) < 0);
-        check();
+        }
     }
 
     private void upgrade() throws Exception {
