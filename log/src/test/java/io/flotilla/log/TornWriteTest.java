@@ -109,6 +109,21 @@ class TornWriteTest extends RecoveryFixture {
     }
 
     @Test
+    void aFlippedBitInABatchThatEndsInZerosIsAmbiguousBeforeALostWrite() throws IOException {
+        fixture.hasPeers = true;
+        fixture.open();
+        fixture.log.append(Batches.zeros(2000), 1, 0);
+        fixture.tasks.runAll();
+        fixture.kill();
+        fixture.disk.powerLoss(Seeds.random(1));
+        write(segment(0), size(segment(0)), ByteBuffer.allocate(300));
+        fixture.disk.flip(segment(0), 700, 1);
+
+        assertThat(fixture.open().flags().isIncomplete()).isTrue();
+        fixture.close();
+    }
+
+    @Test
     @Tag("ci")
     void aFlippedBitIsNeverATornWriteWhereverItIs() throws IOException {
         fixture.open();

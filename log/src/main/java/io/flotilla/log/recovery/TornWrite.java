@@ -93,7 +93,7 @@ final class TornWrite {
         return last;
     }
 
-    /** Whether one flipped bit in a written sector explains an ambiguous tail's first batch. One torn batch of 1 MB in 500 looks so by chance. */
+    /** Whether one flipped bit in a written sector explains the bad batch at a position. One torn batch of 1 MB in 500 looks so by chance. */
     boolean hasFlippedBit(long position, long offset) throws IOException {
         if (size - position < RecordBatch.HEADER_BYTES || lacksHeader(position, offset)) {
             return false;
@@ -125,8 +125,12 @@ final class TornWrite {
         }
         RecordBatch batch = header(position);
         long end = position + batch.sizeInBytes();
-        // Zeros that end with the batch may be its own.
-        return isHeader(batch, offset) && end > writtenEnd && end != size && !hasWrongLength(batch, position);
+        if (!isHeader(batch, offset) || end <= writtenEnd) {
+            return false;
+        }
+        // The zeros may be the batch's own if they end with it, or if one flipped bit explains its CRC.
+        boolean mayBeComplete = end == size || end < size && hasFlippedBit(position, offset);
+        return !mayBeComplete && !hasWrongLength(batch, position);
     }
 
     /** Whether unwritten sectors can explain the bad batch at a position. */
