@@ -96,7 +96,9 @@ final class Targets<G, M, T extends Comparable<T>> {
 
     /** Returns whether the group is paused, or a member in this epoch may have had no assignment since a pause. */
     boolean isPausedAt(Roster<G, M, T> group, int memberEpoch) {
-        return context.isPaused(group.id()) || hasPausedState(group) || memberEpoch <= planOf(group).pausedEpoch;
+        // A static member that is away may have left in any epoch.
+        int epoch = memberEpoch == StaticMembers.AWAY ? 1 : memberEpoch;
+        return context.isPaused(group.id()) || hasPausedState(group) || epoch <= planOf(group).pausedEpoch;
     }
 
     private Plan planOf(Roster<G, M, T> group) {

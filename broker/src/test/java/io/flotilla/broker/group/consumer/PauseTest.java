@@ -106,6 +106,19 @@ final class PauseTest {
     }
 
     @Test
+    void aStaticMemberThatIsAwayCommitsOnlyUntilAPause() {
+        ConsumerBed.Client away = bed.staticClient("b", "one");
+        bed.settle(modern, away);
+        away.leave(-2);
+        assertThat(bed.commit(away.id, -2, 0)).isEqualTo(ErrorCode.NONE);
+        pause(true);
+        bed.settle(modern);
+        pause(false);
+        bed.settle(modern);
+        assertThat(bed.commit(away.id, -2, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+    }
+
+    @Test
     void aRestartedStaticClassicMemberInheritsNoPartitions() {
         new ClassicClient(bed, "one").rejoin(false);
         pause(true);
