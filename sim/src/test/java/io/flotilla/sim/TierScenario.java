@@ -14,7 +14,11 @@ enum TierScenario {
         @Override
         void play(TierCluster tier) {
             tier.cluster.network.setDelays(30 * SimWorld.MILLIS, 20, 100 * SimWorld.MILLIS);
-            tier.write(6);
+            // Without pauses, a write is in flight when most uploads end.
+            for (int i = 0; i < 20; i++) {
+                tier.cluster.write(tier.partition);
+                tier.cluster.commit();
+            }
             tier.cluster.network.resetDelays();
         }
     },
