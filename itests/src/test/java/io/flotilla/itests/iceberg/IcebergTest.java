@@ -147,7 +147,10 @@ final class IcebergTest {
                     "CALL system.rewrite_data_files('flotilla.orders');",
                     "CALL system.expire_snapshots('flotilla.orders');",
                     "CALL system.remove_orphan_files(table => 'flotilla.orders', prefix_listing => true);"));
-            assertThat(metadata("orders").path("snapshots").findValuesAsText("operation"))
+            // The committer adds an empty snapshot, to store the leader epochs that have expired.
+            assertThat(metadata("orders").findValues("summary"))
+                    .filteredOn(summary -> summary.has("added-records"))
+                    .map(summary -> summary.get("operation").asText())
                     .containsExactly("replace");
 
             assertThat(lateCommit.call()).isEqualTo(409);
