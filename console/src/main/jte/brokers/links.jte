@@ -2,7 +2,7 @@
 @param ClusterSummary cluster
 <section class="card">
   <header><h2>Links between brokers</h2></header>
-  <div class="table"><table>
+  <div class="table"><table class="cards">
     <thead><tr>
       <th>From</th>
       @for(ClusterSummary.BrokerRow to : cluster.brokers())<th>To ${to.id()}</th>@endfor
@@ -13,7 +13,7 @@
         <td>Broker ${from.id()}</td>
         @for(ClusterSummary.BrokerRow to : cluster.brokers())
           !{ClusterSummary.LinkCell link = cluster.link(from.id(), to.id());}
-          <td>@if(from.id() == to.id())–@else<span class="badge ${link.tone()}">${link.text()}</span>@endif</td>
+          <td data-label="To ${to.id()}">@if(from.id() == to.id())–@else<span class="badge ${link.tone()}">${link.text()}</span>@endif</td>
         @endfor
       </tr>
     @endfor
