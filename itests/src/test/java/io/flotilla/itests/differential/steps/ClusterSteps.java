@@ -143,7 +143,10 @@ public final class ClusterSteps implements Family {
                         .setHost("127.0.0.1")
                         .setPort(client.port()));
         client.anyUser()
-                .sendWithRetries(request, AddRaftVoterResponseData.class, answer -> isElecting(answer.errorCode()));
+                .sendWithRetries(
+                        request,
+                        AddRaftVoterResponseData.class,
+                        answer -> isElecting(answer.errorCode()) || isNewLeader(answer.errorMessage()));
     }
 
     private static void removeVoter(Client client) {
@@ -152,12 +155,20 @@ public final class ClusterSteps implements Family {
                 .setClusterId(clusterId(client))
                 .setVoterId(client.dice().oneOf(Endpoint.NODE_ID, 2, -1))
                 .setVoterDirectoryId(Topics.UNKNOWN_ID);
-        client.sendWithRetries(request, RemoveRaftVoterResponseData.class, answer -> isElecting(answer.errorCode()));
+        client.sendWithRetries(
+                request,
+                RemoveRaftVoterResponseData.class,
+                answer -> isElecting(answer.errorCode()) || isNewLeader(answer.errorMessage()));
     }
 
     /** Kafka's controller resigns after an unknown operation on a setting, which any sequence may have just sent. */
     private static boolean isElecting(short errorCode) {
         return errorCode == Errors.NOT_LEADER_OR_FOLLOWER.code();
+    }
+
+    /** After that election, it changes no voter until its first commit. */
+    private static boolean isNewLeader(String errorMessage) {
+        return errorMessage != null && errorMessage.contains("establish HWM");
     }
 
     private static void electLeaders(Client client) {
