@@ -139,6 +139,20 @@ class WallsTest {
                 .check(PRODUCT);
     }
 
+    /**
+     * Netty's primitive maps take quadratic time to remove consecutive keys, such as ids and offsets. Each exception scatters its keys
+     * with a hash function.
+     */
+    @Test
+    void primitiveMapsGetOnlyScatteredKeys() {
+        noClasses()
+                .that(not(named("io.flotilla.log.producer.ProducerTable"))
+                        .and(not(named("io.flotilla.iceberg.upkeep.ReachableFiles"))))
+                .should()
+                .dependOnClassesThat(in("io.netty.util.collection.."))
+                .check(ALL);
+    }
+
     @Test
     void yamlIsForApplyAlone() {
         noClasses()

@@ -17,6 +17,9 @@ public final class LogRetention {
     /** So many producers may be read again after a crash though they were forgotten, or a quarter as many as the log still has. */
     static final int MOST_FORGOTTEN_PRODUCERS = 128;
 
+    /** Bounds one call of {@link #forgetProducers}. */
+    static final int PRODUCERS_PER_SLICE = 512;
+
     private final PartitionLog log;
     private final LogWriter writer;
     private final PendingSnapshots snapshots;
@@ -116,19 +119,27 @@ public final class LogRetention {
     /**
      * Forgets idempotent producers that were silent for this long. Once they are many a snapshot says so: after a crash they
      * would all be read from the active segment again, which may be more than there is room for.
+     *
+     * @return true if this call did a full slice of work. The caller should call again, in another task of the loop.
      */
-    public void forgetProducers(long nowMs, long silentMs) {
+    public boolean forgetProducers(long nowMs, long silentMs) {
         if (!log.isUsable()) {
-            return;
+            return false;
         }
         ProducerState producers = log.state().producers();
-        forgottenProducers += producers.size();
-        producers.expire(nowMs, silentMs, log.config().maxProducerIds(), log.committedIndex());
-        forgottenProducers -= producers.size();
-        if (forgottenProducers >= Math.max(MOST_FORGOTTEN_PRODUCERS, producers.size() / 4)) {
-            forgottenProducers = 0;
-            writeSnapshot(List.of());
+        int count = producers.expire(
+                nowMs, silentMs, log.config().maxProducerIds(), log.committedIndex(), PRODUCERS_PER_SLICE);
+        forgottenProducers += count;
+        if (count == PRODUCERS_PER_SLICE) {
+            return true;
         }
+        if (forgottenProducers < Math.max(MOST_FORGOTTEN_PRODUCERS, producers.size() / 4)) {
+            return false;
+        }
+        forgottenProducers = 0;
+        writeSnapshot(List.of());
+        // The snapshot has encoded every producer that is left.
+        return producers.size() >= PRODUCERS_PER_SLICE;
     }
 
     private void writeSnapshot(List<Segment> dropped) {

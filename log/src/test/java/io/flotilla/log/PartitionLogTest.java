@@ -396,4 +396,24 @@ class PartitionLogTest {
         assertThat(fixture.log.producers().size()).isZero();
         fixture.close();
     }
+
+    @Test
+    void manyProducersExpireInSlices() throws IOException {
+        int slice = LogRetention.PRODUCERS_PER_SLICE;
+        fixture.config = new LogConfig(1 << 20, 1_000_000, 4096, 0, false, 60_000, 10 * slice, 0);
+        fixture.open();
+        for (int id = 0; id < 2 * slice + 1; id++) {
+            fixture.log.append(Batches.produced(id, 0, 0, 1, 10), 1, 1000);
+        }
+        fixture.log.committed(fixture.log.lastIndex());
+        fixture.tasks.runAll();
+
+        fixture.log.tick(62_000);
+        assertThat(fixture.log.producers().size()).isEqualTo(slice + 1);
+        assertThat(fixture.log.retention().forgetProducers(62_000, 60_000)).isTrue();
+        assertThat(fixture.log.producers().size()).isEqualTo(1);
+        assertThat(fixture.log.retention().forgetProducers(62_000, 60_000)).isFalse();
+        assertThat(fixture.log.producers().size()).isZero();
+        fixture.close();
+    }
 }

@@ -19,8 +19,9 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -131,10 +132,15 @@ final class ReplicaUpkeep {
 
     /** A leader with something to delete does not rest, so this misses none. */
     void enforceRetention(PartitionReaders readers) {
-        visitDue(replica -> replica.retention().enforceRetention(readers), () -> {});
+        Predicate<Replica> enforce = replica -> {
+            replica.retention().enforceRetention(readers);
+            return false;
+        };
+        visitDue(enforce, () -> {});
     }
 
-    private void visitDue(Consumer<Replica> visit, Runnable then) {
+    /** Runs {@link Slices#forEachInSteps} over the replicas that are awake or due. */
+    private void visitDue(Predicate<Replica> step, Runnable then) {
         long nowMs = clock.millis();
         // When the clock is set back, logs must pull in the times that now lie in the future.
         long dueByMs = nowMs < lastMs ? Long.MAX_VALUE : nowMs;
@@ -142,17 +148,23 @@ final class ReplicaUpkeep {
         while (!resting.isEmpty() && resting.first().dueMs() <= dueByMs) {
             wake(resting.first().replica());
         }
-        Consumer<Replica> visitIfAwake = replica -> {
-            if (awake.contains(replica)) {
-                visits++;
-                visit.accept(replica);
+        Predicate<Replica> stepIfAwake = replica -> {
+            if (!awake.contains(replica)) {
+                return false;
             }
+            visits++;
+            return step.test(replica);
         };
-        Slices.forEach(loop, List.copyOf(awake), visitIfAwake, then);
+        Slices.forEachInSteps(loop, List.copyOf(awake), stepIfAwake, then);
     }
 
-    private void tick(Replica replica) {
+    /** Returns true if it needs another step. */
+    private boolean tick(Replica replica) {
         long nowMs = clock.millis();
+        // The log's own tick forgets only one slice of producers, and they may come faster than that.
+        if (forgetProducers(replica, replica.config().producerIdExpirationMs())) {
+            return true;
+        }
         lastMs = Math.max(lastMs, nowMs);
         long dueMs = Math.min(replica.tick(nowMs), nowMs + MAX_REST_MS);
         count(replica);
@@ -161,18 +173,29 @@ final class ReplicaUpkeep {
             replica.rest = rest;
             resting.add(rest);
         }
+        return false;
     }
 
-    /** Makes every log forget the producers that were idle for this long. */
-    void expireProducers(long idleMs) {
-        long nowMs = clock.millis();
-        Stream.concat(awake.stream(), resting.stream().map(Rest::replica))
-                .filter(replica -> replica.countedProducerBytes > 0)
-                .toList()
-                .forEach(replica -> {
-                    replica.log().retention().forgetProducers(nowMs, idleMs);
-                    count(replica);
-                });
+    /** Makes every log forget the producers that were idle for this long. Completes on the loop, once the pool shows the result. */
+    CompletableFuture<Void> expireProducers(long idleMs) {
+        List<Replica> replicas = Stream.concat(awake.stream(), resting.stream().map(Rest::replica))
+                .toList();
+        Predicate<Replica> step = replica -> {
+            // This also skips a replica that has closed since the first step.
+            if (replica.countedProducerBytes == 0) {
+                return false;
+            }
+            boolean more = forgetProducers(replica, idleMs);
+            count(replica);
+            return more;
+        };
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Slices.forEachInSteps(loop, replicas, step, () -> done.complete(null));
+        return done;
+    }
+
+    private boolean forgetProducers(Replica replica, long idleMs) {
+        return replica.log().retention().forgetProducers(clock.millis(), idleMs);
     }
 
     /** Updates the memory pools. A pass does this for each replica that has changed, which keeps it off the produce path. */

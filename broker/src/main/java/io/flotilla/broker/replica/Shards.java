@@ -142,7 +142,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
 
     private CompletableFuture<Void> expireProducers(long idleMs) {
         return CompletableFuture.allOf(shards.stream()
-                .map(shard -> CompletableFuture.runAsync(() -> shard.upkeep().expireProducers(idleMs), shard.loop()))
+                .map(shard -> shard.loop().call(() -> shard.upkeep().expireProducers(idleMs)))
                 .toArray(CompletableFuture<?>[]::new));
     }
 

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,22 @@ class IdempotentProducersTest {
         forgetProducers();
         assertSentBack(Batches.of(7, 1, 2, "c"));
         assertStored(cluster.produce(leader, Batches.of(7, 1, 2, "c")), 2);
+    }
+
+    @Test
+    void onePassOfTheUpkeepForgetsMoreProducersThanFitASlice() {
+        for (int id = 0; id < 1_100; id++) {
+            var unused = cluster.send(leader, Batches.of(id, 0, 0, "a"));
+        }
+        cluster.awaitEqualReplicas();
+        assertThat(cluster.replica(leader).log().producers().size()).isEqualTo(1_100);
+
+        cluster.loop.shiftClock(TimeUnit.DAYS.toMillis(2));
+        for (int i = 0; i < 1_000 && cluster.replica(leader).log().producers().size() == 1_100; i++) {
+            cluster.loop.advance(100);
+        }
+
+        assertThat(cluster.replica(leader).log().producers().size()).isZero();
     }
 
     private void forgetProducers() {

@@ -4,7 +4,6 @@ import io.flotilla.log.model.Deadlines;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.collection.LongObjectHashMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -54,7 +53,7 @@ public final class ProducerState {
     /** What an entry has cleared, kept until that entry is committed. */
     private record Cleared(
             long index,
-            LongObjectHashMap<Producer> producers,
+            ProducerTable producers,
             Producer oldest,
             Producer newest,
             List<Transactions.Undecided> transactions) {}
@@ -62,16 +61,13 @@ public final class ProducerState {
     /** By index. */
     private final List<Cleared> cleared = new ArrayList<>(0);
 
-    private LongObjectHashMap<Producer> producers = new LongObjectHashMap<>();
+    private ProducerTable producers = new ProducerTable();
     private Producer oldest;
     private Producer newest;
     private final Transactions transactions = new Transactions();
 
     /** The sum of {@link Producer#heapBytes}. */
     private long heapBytes;
-
-    /** The most producers that {@link #expire} has found in the current table. */
-    private int peakSize;
 
     /** The highest offset of a marker whose producer has expired, or -1. */
     private long expiredMarkerOffset = -1;
@@ -184,7 +180,7 @@ public final class ProducerState {
         Producer producer = producers.get(producerId);
         if (producer == null) {
             producer = new Producer(producerId);
-            producers.put(producerId, producer);
+            producers.add(producer);
         } else {
             unlink(producer);
         }
@@ -199,7 +195,7 @@ public final class ProducerState {
      */
     public void clear(long index) {
         cleared.add(new Cleared(index, producers, oldest, newest, transactions.abandonOpen()));
-        producers = new LongObjectHashMap<>();
+        producers = new ProducerTable();
         oldest = null;
         newest = null;
         heapBytes = 0;
@@ -246,15 +242,21 @@ public final class ProducerState {
      * an open transaction stays.
      */
     public void expire(long nowMs, long expirationMs, int most, long committedIndex) {
+        expire(nowMs, expirationMs, most, committedIndex, Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #expire(long, long, int, long)}, but forgets at most {@code maxCount} producers. Returns how many it forgot. */
+    public int expire(long nowMs, long expirationMs, int most, long committedIndex, int maxCount) {
         if (oldest != null && oldest.lastSeenMs > nowMs) {
             // The clock was ahead, and was set back. One seen then must not keep all others here for as long.
             for (Producer producer = oldest; producer != null; producer = producer.newer) {
                 producer.lastSeenMs = Math.min(producer.lastSeenMs, nowMs);
             }
         }
-        peakSize = Math.max(peakSize, producers.size());
+        int count = 0;
         Producer next = oldest;
         while (next != null
+                && count < maxCount
                 && next.lastIndex() <= committedIndex
                 && (nowMs - next.lastSeenMs > expirationMs || producers.size() > most)) {
             Producer producer = next;
@@ -263,15 +265,11 @@ public final class ProducerState {
                 ProducedMarker marker = producer.lastMarker();
                 expiredMarkerOffset = Math.max(expiredMarkerOffset, marker == null ? -1 : marker.offset());
                 remove(producer);
+                count++;
             }
         }
-        if (producers.size() < peakSize / 4) {
-            // The table never shrinks by itself.
-            LongObjectHashMap<Producer> smaller = new LongObjectHashMap<>();
-            smaller.putAll(producers);
-            producers = smaller;
-            peakSize = smaller.size();
-        }
+        producers.shrink();
+        return count;
     }
 
     /** The time from which {@link #expire} may forget a producer. */
@@ -363,7 +361,7 @@ public final class ProducerState {
 
     private void remove(Producer producer) {
         unlink(producer);
-        producers.remove(producer.id);
+        producers.remove(producer);
         heapBytes -= producer.heapBytes();
     }
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Visits many things on their event loops, a few per task, so that the loops serve their sockets in between. */
@@ -22,20 +23,35 @@ public final class Slices {
      * its exception goes to the loop. On the loop.
      */
     public static <T> void forEach(EventLoop loop, List<T> items, Consumer<T> visit, Runnable then) {
-        visitFrom(0, loop, items, visit, then);
+        Predicate<T> onlyStep = item -> {
+            visit.accept(item);
+            return false;
+        };
+        forEachInSteps(loop, items, onlyStep, then);
     }
 
-    private static <T> void visitFrom(int first, EventLoop loop, List<T> items, Consumer<T> visit, Runnable then) {
+    /**
+     * Like {@link #forEach}, for visits that may be long. A step that returns true ends the task, and the next task repeats the step for the
+     * same item.
+     */
+    public static <T> void forEachInSteps(EventLoop loop, List<T> items, Predicate<T> step, Runnable then) {
+        visitFrom(0, loop, items, step, then);
+    }
+
+    private static <T> void visitFrom(int first, EventLoop loop, List<T> items, Predicate<T> step, Runnable then) {
         int end = Math.min(items.size(), first + ITEMS_PER_TASK);
         int next = first;
         try {
             while (next < end) {
-                visit.accept(items.get(next++));
+                if (step.test(items.get(next++))) {
+                    next--;
+                    break;
+                }
             }
         } finally {
             int rest = next;
             if (rest < items.size()) {
-                loop.execute(() -> visitFrom(rest, loop, items, visit, then));
+                loop.execute(() -> visitFrom(rest, loop, items, step, then));
             } else {
                 then.run();
             }
