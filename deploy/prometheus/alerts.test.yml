@@ -18,6 +18,8 @@ tests:
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="0.1"}', values: 0+50x40}
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="1.0"}', values: 0+100x40}
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
+      - {series: 'flotilla_event_loop_delay_seconds_bucket{job="flotilla",instance="b1",le="0.5"}', values: 0+599x40}
+      - {series: 'flotilla_event_loop_delay_seconds_count{job="flotilla",instance="b1"}', values: 0+600x40}
       - {series: 'flotilla_broker_unfit{job="flotilla",instance="b1",reason="clock_skew"}', values: 1+0x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_group_expired_age_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
@@ -55,6 +57,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCorruptionFound",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaFrequentElections",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSlowDisk",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaEventLoopDelayed",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b1",reason="clock_skew"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaConsumerLag",severity="warning",job="flotilla",group="billing",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaRecordsExpiredUnread",severity="warning",job="flotilla",group="billing",topic="orders"}'}
@@ -92,6 +95,8 @@ tests:
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="0.1"}', values: 0+100x40}
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="1.0"}', values: 0+100x40}
       - {series: 'flotilla_log_sync_seconds_bucket{job="flotilla",instance="b1",directory="/data",le="+Inf"}', values: 0+100x40}
+      - {series: 'flotilla_event_loop_delay_seconds_bucket{job="flotilla",instance="b1",le="0.5"}', values: 0+600x40}
+      - {series: 'flotilla_event_loop_delay_seconds_count{job="flotilla",instance="b1"}', values: 0+600x25 15601+600x14}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 30+0x40}
       - {series: 'flotilla_group_expired_age_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 4000+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 10+0x40}

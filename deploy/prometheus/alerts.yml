@@ -112,6 +112,13 @@ groups:
           summary: The 99th percentile of fdatasync is above 250 ms
           description: "Check the disk and its other users."
 
+      - alert: FlotillaEventLoopDelayed
+        expr: increase(flotilla_event_loop_delay_seconds_count[10m]) - ignoring (le) increase(flotilla_event_loop_delay_seconds_bucket{le="0.5"}[10m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: Event loops were repeatedly delayed by over 500 ms
+          description: "Longer delays move leaders. Search the broker's log for 'Event loop'. If the loop used little CPU, check for CPU limits, long collections and slow disks."
+
       - alert: FlotillaClockSkew
         expr: flotilla_broker_unfit{reason="clock_skew"} > 0
         for: 1m

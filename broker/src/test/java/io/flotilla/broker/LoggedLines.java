@@ -35,7 +35,9 @@ public final class LoggedLines implements AutoCloseable {
 
     /** The lines so far, without time and level. */
     public List<String> lines() {
-        return taken.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        synchronized (taken) {
+            return taken.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        }
     }
 
     @Override

@@ -63,6 +63,10 @@ public final class Metrics {
     /** Time from a leader's append of a batch to its commit. */
     public final Timing commits = new Timing(commitSeconds);
 
+    /** Time that a task waits for an event loop. */
+    public final Timing loopDelays =
+            new Timing(histogram("flotilla_event_loop_delay_seconds", "Time that a task waits for an event loop"));
+
     /** Bytes of requests that are kept in memory until they are answered. */
     public final Gauge requestBytesInFlight =
             gauge("flotilla_request_in_flight_bytes", "Bytes of requests kept in memory until they are answered");

@@ -4,6 +4,7 @@ import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class NettyFairLoop extends SingleThreadIoEventLoop {
     static final long TASKS_MS = 20;
 
+    private final PassMeter passes =
+            new PassMeter(ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime, System.nanoTime());
+
     /** False outside of a turn, as during shutdown, when all tasks must run. */
     private boolean limited;
 
@@ -23,6 +27,10 @@ final class NettyFairLoop extends SingleThreadIoEventLoop {
 
     NettyFairLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory ioHandler) {
         super(group, executor, ioHandler, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MS);
+    }
+
+    PassMeter passes() {
+        return passes;
     }
 
     @Override
@@ -33,6 +41,7 @@ final class NettyFairLoop extends SingleThreadIoEventLoop {
             return super.runAllTasks(timeoutNanos);
         } finally {
             limited = false;
+            passes.passEnded(System.nanoTime());
         }
     }
 

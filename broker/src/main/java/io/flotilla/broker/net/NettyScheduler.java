@@ -3,6 +3,7 @@ package io.flotilla.broker.net;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.metrics.Metrics;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -57,6 +58,9 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private final List<ThreadPoolExecutor> otherPools = new CopyOnWriteArrayList<>();
     private final Map<String, Executor> sharedPools = new ConcurrentHashMap<>();
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+
+    /** Null until {@link #monitor} starts it. */
+    private volatile NettyLoopMonitor monitor;
 
     /**
      * @param loops event loops, each with a thread of its own
@@ -169,6 +173,12 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
         return load.processors();
     }
 
+    /** Reports the loops' delays, in metrics and in the log, until this closes. Call once. */
+    void monitor(Metrics metrics) {
+        monitor = new NettyLoopMonitor(
+                loops.stream().map(loop -> (NettyFairLoop) loop.netty()).toList(), metrics);
+    }
+
     NettyTransport transport() {
         return transport;
     }
@@ -200,6 +210,9 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     public void close() {
         if (group.isShuttingDown()) {
             return;
+        }
+        if (monitor != null) {
+            monitor.close();
         }
         // Their work may wait for a server that is gone.
         otherPools.forEach(ThreadPoolExecutor::shutdownNow);

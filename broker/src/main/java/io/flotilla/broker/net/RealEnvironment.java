@@ -32,6 +32,7 @@ public final class RealEnvironment implements AutoCloseable {
             throws ObjectStoreException {
         ObjectStore store = config.get(RemoteStorageProperties.ENABLE) ? ObjectStores.open(config, files) : null;
         NettyScheduler scheduler = new NettyScheduler(config.eventLoops(), config.get(BrokerProperties.NUM_IO_THREADS));
+        scheduler.monitor(metrics);
         NetworkLimits limits = new NetworkLimits(
                 config.get(BrokerProperties.MAX_CONNECTIONS),
                 config.get(BrokerProperties.MAX_CONNECTIONS_PER_IP),
