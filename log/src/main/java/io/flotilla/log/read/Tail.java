@@ -16,12 +16,9 @@ public final class Tail {
     /** What is not committed is held up to this, for followers that still need it. */
     private static final int MOST_UNCOMMITTED_BYTES = 8 << 20;
 
-    /** Each chunk counts this much more against the directory's limits. It takes 100 bytes of heap, so tiny batches would fill the heap first. */
-    private static final int CHUNK_OVERHEAD_BYTES = 512;
-
     private static final int INITIAL_CHUNKS = 4;
 
-    /** Bytes held by all tails of the directory, with the overhead of their chunks. */
+    /** The memory that all tails of the directory keep alive. */
     private final TailCache shared;
 
     private TailChunk[] ring = new TailChunk[INITIAL_CHUNKS];
@@ -65,9 +62,11 @@ public final class Tail {
      * @param position of the first in the segment file
      * @param batches never changed from now on, readable from 0; ownership passes
      * @param term term of the last entry
+     * @return the new chunk, which may hold a copy of the batches
      */
     public TailChunk add(Segment segment, long position, ByteBuf batches, long firstIndex, long lastIndex, int term) {
-        TailChunk chunk = new TailChunk(segment, position, batches, firstIndex, lastIndex, term);
+        ByteBuf kept = shared.compactIfWasteful(batches);
+        TailChunk chunk = new TailChunk(segment, position, kept, firstIndex, lastIndex, term);
         add(chunk);
         return chunk;
     }
@@ -82,7 +81,8 @@ public final class Tail {
             head = 0;
         }
         ring[(head + size++) % ring.length] = chunk;
-        count(chunk, 1);
+        bytes += chunk.size();
+        shared.add(chunk);
     }
 
     /**
@@ -117,7 +117,7 @@ public final class Tail {
             TailChunk chunk = ring[last];
             ring[last] = null;
             size--;
-            count(chunk, -1);
+            uncount(chunk);
             if (chunk.firstIndex() < index) {
                 add(headOf(chunk, index));
             }
@@ -172,13 +172,13 @@ public final class Tail {
         ring[head] = null;
         head = (head + 1) % ring.length;
         size--;
-        count(chunk, -1);
+        uncount(chunk);
         chunk.bytes().release();
     }
 
-    private void count(TailChunk chunk, long sign) {
-        bytes += sign * chunk.size();
-        shared.add(sign * (chunk.size() + CHUNK_OVERHEAD_BYTES));
+    private void uncount(TailChunk chunk) {
+        bytes -= chunk.size();
+        shared.remove(chunk);
     }
 
     private TailChunk get(int number) {

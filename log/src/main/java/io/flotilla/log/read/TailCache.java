@@ -1,12 +1,32 @@
 package io.flotilla.log.read;
 
+import io.flotilla.wire.buffer.SharedBuffers;
+import io.flotilla.wire.buffer.Slices;
+import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
-/** Counts and limits the batches that the {@link Tail}s of one log directory hold in direct memory. Thread-safe. */
+/**
+ * Counts and limits the direct memory that the {@link Tail}s of one log directory keep alive. A batch is a slice of a request or of a
+ * peer's frame, so the cache counts those buffers whole, each once. Thread-safe.
+ */
 @NullMarked
 public final class TailCache {
+    /** Each chunk counts this much more. It takes 100 bytes of heap, so tiny batches would fill the heap first. */
+    private static final int CHUNK_OVERHEAD_BYTES = 512;
+
+    /** A larger chunk leaves its tail when it is committed, so it rarely outlives the rest of its buffer. */
+    private static final int SMALL_CHUNK_BYTES = 64 << 10;
+
+    /** An even load wastes less than this, and so needs no copies. */
+    private static final long TOLERATED_WASTE_BYTES = 16L << 20;
+
+    private final SharedBuffers buffers = new SharedBuffers();
     private final AtomicLong bytes = new AtomicLong();
+
+    /** The part of {@link #bytes} that lies in the chunks' buffers, but in no chunk. */
+    private final AtomicLong wastedBytes = new AtomicLong();
+
     private volatile long limitBytes = 128L << 20;
 
     /** Includes batches that are not written yet, which no limit can evict. */
@@ -19,8 +39,28 @@ public final class TailCache {
         limitBytes = newLimitBytes;
     }
 
-    void add(long change) {
-        bytes.addAndGet(change);
+    /**
+     * Takes over a new chunk's batches, and returns them or a copy. Without copies, a quiet log beside a busy one would fill the cache
+     * with the busy one's old requests.
+     */
+    ByteBuf compactIfWasteful(ByteBuf batches) {
+        long tolerated = batches.readableBytes() <= SMALL_CHUNK_BYTES
+                ? Math.min(TOLERATED_WASTE_BYTES, limitBytes / 4)
+                : 2 * limitBytes;
+        return wastedBytes.get() > tolerated ? Slices.compact(batches) : batches;
+    }
+
+    void add(TailChunk chunk) {
+        int retained = buffers.add(chunk.bytes());
+        bytes.addAndGet((long) retained + CHUNK_OVERHEAD_BYTES);
+        wastedBytes.addAndGet((long) retained - chunk.size());
+    }
+
+    /** Call it before the chunk's release. */
+    void remove(TailChunk chunk) {
+        int freed = buffers.remove(chunk.bytes());
+        bytes.addAndGet(-((long) freed + CHUNK_OVERHEAD_BYTES));
+        wastedBytes.addAndGet((long) chunk.size() - freed);
     }
 
     boolean keepsCommitted() {
