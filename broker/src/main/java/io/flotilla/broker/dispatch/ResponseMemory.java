@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps responses within their pool. From a third of its limit, fetches shrink. When unread responses alone take two thirds, fetches are
+ * Keeps responses within their pool. From a third of its limit, fetches and TLS buffers shrink. When unread responses alone take two thirds, fetches are
  * throttled and stalled readers closed. When they take all, a large response closes its connection. Thread-safe.
  */
 @NullMarked
@@ -117,6 +117,7 @@ final class ResponseMemory {
                 return;
             }
             Backlog earlier = pending == 0 ? null : backlogs.get(connection);
+            connection.setShortOfMemory(isShort());
             // The pending bytes may include records that are still in their files.
             long total = connection.memoryBytes(response) + Math.min(pending, FREE_BYTES + bytesOf(earlier));
             if (total > FREE_BYTES && isFull()) {

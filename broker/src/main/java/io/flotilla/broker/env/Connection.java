@@ -54,10 +54,16 @@ public interface Connection {
     /** Has the connection ask before it reads each frame of an authenticated peer; to be called on the loop. */
     default void setAdmission(FrameAdmission admission) {}
 
-    /** How many of a frame's bytes take memory until they are sent; the others stay in files. */
-    default int memoryBytes(ByteBuf frame) {
+    /**
+     * The most memory that a frame takes until it is sent: the buffers that it keeps alive, and any copies of its parts in files. To be
+     * called on the loop.
+     */
+    default long memoryBytes(ByteBuf frame) {
         return frame.readableBytes();
     }
+
+    /** Has a connection that copies from files use less memory and more CPU for that; to be called on the loop. */
+    default void setShortOfMemory(boolean isShort) {}
 
     /**
      * The largest frame to take from now on, once it is known who is at the other end; to be called on the loop. Networks in memory have

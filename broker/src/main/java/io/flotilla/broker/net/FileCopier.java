@@ -32,6 +32,9 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
     /** One chunk is read while the other is sent. */
     static final int MAX_CHUNKS = 2;
 
+    /** The only chunk while memory is short. It is small enough for thousands of slow consumers. */
+    static final int SMALL_CHUNK_BYTES = 32 << 10;
+
     private static final int WRITABILITY_INDEX = 1;
 
     private final Executor blocking;
@@ -43,6 +46,7 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
     /** Chunks that are being read or have not left the process. */
     private int chunks;
 
+    private boolean shortOfMemory;
     private boolean reading;
     private boolean removed;
 
@@ -56,6 +60,23 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
     /** Returns the bytes that wait here. Any thread. */
     long backlog() {
         return backlog.get();
+    }
+
+    void setShortOfMemory(boolean isShort) {
+        shortOfMemory = isShort;
+    }
+
+    /** Returns the most memory that its chunks take for so many bytes in files. */
+    int memoryBytes(int bytesInFiles) {
+        return Math.min(bytesInFiles, maxChunks() * chunkBytes());
+    }
+
+    private int maxChunks() {
+        return shortOfMemory ? 1 : MAX_CHUNKS;
+    }
+
+    private int chunkBytes() {
+        return shortOfMemory ? SMALL_CHUNK_BYTES : CHUNK_BYTES;
     }
 
     @Override
@@ -82,7 +103,7 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
                 Part part = parts.remove();
                 backlog.addAndGet(-part.bytes().readableBytes());
                 context.write(part.bytes(), part.promise());
-            } else if (chunks < MAX_CHUNKS) {
+            } else if (chunks < maxChunks()) {
                 startChunk(context);
             } else {
                 break;
@@ -107,11 +128,11 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
     private void startChunk(ChannelHandlerContext context) {
         List<ByteBuf> slices = new ArrayList<>();
         int bytes = 0;
-        while (bytes < CHUNK_BYTES
+        while (bytes < chunkBytes()
                 && !parts.isEmpty()
                 && parts.element().promise().isVoid()) {
             ByteBuf next = parts.element().bytes();
-            int count = Math.min(next.readableBytes(), CHUNK_BYTES - bytes);
+            int count = Math.min(next.readableBytes(), chunkBytes() - bytes);
             slices.add(next.readRetainedSlice(count));
             bytes += count;
             if (!next.isReadable()) {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.net;
 
+import io.flotilla.wire.buffer.Slices;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.channel.Channel;
@@ -59,6 +60,18 @@ final class FrameWriter {
                 && !(frame instanceof CompositeByteBuf)
                 && frame.isDirect()
                 && !frame.isReadOnly();
+    }
+
+    /** See {@link io.flotilla.broker.env.Connection#memoryBytes}. */
+    long memoryBytes(ByteBuf frame) {
+        int inFiles = FileParts.bytesInFiles(frame);
+        return Slices.retainedBytes(frame) - inFiles + (copier == null ? 0 : copier.memoryBytes(inFiles));
+    }
+
+    void setShortOfMemory(boolean isShort) {
+        if (copier != null) {
+            copier.setShortOfMemory(isShort);
+        }
     }
 
     /** Counts a message in full until all of it has left. Any thread. */

@@ -207,8 +207,13 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     @Override
-    public int memoryBytes(ByteBuf frame) {
-        return frame.readableBytes() - FileParts.bytesInFiles(frame);
+    public long memoryBytes(ByteBuf frame) {
+        return writer.memoryBytes(frame);
+    }
+
+    @Override
+    public void setShortOfMemory(boolean isShort) {
+        writer.setShortOfMemory(isShort);
     }
 
     @Override

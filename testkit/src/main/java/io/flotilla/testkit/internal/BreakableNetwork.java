@@ -215,8 +215,13 @@ final class BreakableNetwork implements Network {
         }
 
         @Override
-        public int memoryBytes(ByteBuf frame) {
+        public long memoryBytes(ByteBuf frame) {
             return real.memoryBytes(frame);
+        }
+
+        @Override
+        public void setShortOfMemory(boolean isShort) {
+            real.setShortOfMemory(isShort);
         }
 
         @Override
