@@ -2,7 +2,6 @@ package io.flotilla.log.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.Test;
 
@@ -26,11 +25,11 @@ class TailTest {
     void tinyBatchesReachTheDirectorysLimitBeforeTheyFillTheHeap() {
         TailCache shared = new TailCache();
         Tail tail = new Tail(shared);
-        ByteBuf batch = Unpooled.wrappedBuffer(new byte[68]);
+        byte[] batch = new byte[68];
         long index = 0;
         while (shared.keepsUncommitted()) {
             index++;
-            tail.add(null, index * 68, batch.retain(), index, index, 1);
+            tail.add(null, index * 68, Unpooled.wrappedBuffer(batch), index, index, 1);
         }
         assertThat(index).as("chunks").isLessThan(500_000);
 
