@@ -26,6 +26,7 @@ tests:
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
       - {series: 'flotilla_coordinator_takeover_shortfall_bytes{job="flotilla",instance="b1"}', values: 1+0x40}
       - {series: 'flotilla_memory_pool_refusals_total{job="flotilla",instance="b1",pool="groups"}', values: 0+1x40}
+      - {series: 'flotilla_memory_direct_failures_total{job="flotilla",instance="b1"}', values: 0+1x40}
       - {series: 'flotilla_transaction_coordinator_heap_bytes{job="flotilla",instance="b1"}', values: 90+0x40}
       - {series: 'flotilla_transaction_coordinator_heap_limit_bytes{job="flotilla",instance="b1"}', values: 100+0x40}
       - {series: 'flotilla_remote_store_reachable{job="flotilla",instance="b1"}', values: 0+0x40}
@@ -65,6 +66,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCoordinatorHeapFull",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCoordinatorCannotTakeOver",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMemoryPoolRefusing",severity="warning",job="flotilla",instance="b1",pool="groups"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaOutOfDirectMemory",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectStoreUnreachable",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaUploadsBehind",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectsLost",severity="warning",job="flotilla",instance="b1"}'}

@@ -176,6 +176,13 @@ groups:
           summary: A broker refuses work because a memory pool is full
           description: "flotilla cluster health names the pool and the remedy."
 
+      - alert: FlotillaOutOfDirectMemory
+        expr: increase(flotilla_memory_direct_failures_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A broker ran out of direct memory
+          description: "It closes connections and delays replication. flotilla cluster health names the remedy."
+
       - alert: FlotillaObjectStoreUnreachable
         expr: flotilla_remote_store_reachable == 0 and increase(flotilla_remote_write_errors_total[5m]) > 0
         for: 5m

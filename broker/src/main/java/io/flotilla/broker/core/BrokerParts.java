@@ -162,7 +162,7 @@ public final class BrokerParts {
         this.clock = clock;
         this.metrics = metrics;
         this.rules = rules;
-        metrics.memory.follow(environment.memory().pools());
+        metrics.memory.follow(environment.memory());
         this.quotas = new Quotas(quotaWindows(config), environment.clock(), metrics);
         this.directories = directories;
         this.cluster = new ClusterIdentity(directories.clusterId(), directories.foundingId());

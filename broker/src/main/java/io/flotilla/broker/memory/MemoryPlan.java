@@ -20,11 +20,13 @@ public final class MemoryPlan {
     private final long heapBytes;
     private final long directBytes;
     private final List<MemoryPool> pools;
+    private final DirectMemory directMemory;
 
     /** @param nanoTime the broker's monotonic clock */
     public MemoryPlan(long heapBytes, long directBytes, LongSupplier nanoTime) {
         this.heapBytes = heapBytes;
         this.directBytes = directBytes;
+        this.directMemory = new DirectMemory(nanoTime);
         AtomicLong heap = new AtomicLong(sharedBytes(Area.HEAP));
         AtomicLong direct = new AtomicLong(sharedBytes(Area.DIRECT));
         this.pools = Arrays.stream(Pool.values())
@@ -58,6 +60,10 @@ public final class MemoryPlan {
 
     public List<MemoryPool> pools() {
         return pools;
+    }
+
+    public DirectMemory direct() {
+        return directMemory;
     }
 
     public long sizeBytes(Area area) {

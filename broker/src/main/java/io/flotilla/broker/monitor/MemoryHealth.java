@@ -2,9 +2,11 @@ package io.flotilla.broker.monitor;
 
 import io.flotilla.broker.coordinator.Holder;
 import io.flotilla.broker.coordinator.StateMemory;
+import io.flotilla.broker.memory.DirectMemory;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
+import io.flotilla.broker.memory.Pool.Area;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
@@ -19,7 +21,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the memory pools of this broker that refuse, or would after another broker stopped. Thread-safe, except for {@link #logChanges}. */
+/**
+ * Finds the memory pools of this broker that refuse, or would after another broker stopped, and reports when direct memory ran out.
+ * Thread-safe, except for {@link #logChanges}.
+ */
 public final class MemoryHealth {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryHealth.class);
     private static final double FILLING_SHARE = 0.8;
@@ -54,7 +59,20 @@ public final class MemoryHealth {
                 problems.add(new Problem(pool.name(), true, false, message, pool.remedy()));
             }
         }
+        if (plan.direct().hasRunOut()) {
+            problems.add(outOfDirectMemory());
+        }
         return problems;
+    }
+
+    private Problem outOfDirectMemory() {
+        String message = "Broker %s ran out of direct memory in the last %s minutes; it has %s, and its pools now hold %s"
+                .formatted(
+                        nodeId,
+                        DirectMemory.REPORTED_MINUTES,
+                        size(plan.sizeBytes(Area.DIRECT)),
+                        size(plan.usedBytes(Area.DIRECT)));
+        return new Problem("direct", true, false, message, DirectMemory.REMEDY);
     }
 
     /** Logs new problems of stored state, also before any client is refused. The other pools log when they refuse. Call it on one loop. */

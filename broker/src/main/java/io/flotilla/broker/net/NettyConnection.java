@@ -7,6 +7,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.broker.env.LogThrottle;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -151,6 +152,11 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             idle.start();
         }
         setReading(true);
+    }
+
+    @Override
+    public ByteBufAllocator allocator() {
+        return channel.alloc();
     }
 
     @Override

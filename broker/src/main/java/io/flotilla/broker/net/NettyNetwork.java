@@ -16,6 +16,7 @@ import io.flotilla.broker.net.ConnectionSlots.Admission;
 import io.flotilla.broker.peer.BrokersOnly;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -55,6 +56,7 @@ public final class NettyNetwork implements Network {
 
     private final ConnectionMemory unauthenticated;
     private final ConnectionMemory unfinished;
+    private final ByteBufAllocator allocator;
     private final LogThrottle logThrottle = new LogThrottle(new SystemClock());
 
     public NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics) {
@@ -64,6 +66,7 @@ public final class NettyNetwork implements Network {
     NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics, MemoryPlan memory) {
         this.unauthenticated = new ConnectionMemory(memory.pool(Pool.LOGINS));
         this.unfinished = new ConnectionMemory(memory.pool(Pool.PARTIAL_REQUESTS));
+        this.allocator = memory.direct().watch(PooledByteBufAllocator.DEFAULT);
         this.scheduler = scheduler;
         this.limits = limits;
         this.metrics = metrics;
@@ -244,7 +247,7 @@ public final class NettyNetwork implements Network {
                 : new TlsConnection(channel, remote, loop, handler, reader, maxIdleMs, logThrottle, tls);
         channel.config().setTcpNoDelay(true);
         channel.config().setKeepAlive(true);
-        channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
+        channel.config().setAllocator(allocator);
         channel.config().setWriteBufferWaterMark(WATER_MARKS);
         channel.config().setMessageSizeEstimator(FileParts.SIZES);
         connection.install();

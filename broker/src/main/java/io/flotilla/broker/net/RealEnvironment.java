@@ -50,7 +50,7 @@ public final class RealEnvironment implements AutoCloseable {
                         new NettyNetwork(scheduler, limits, metrics, memory),
                         new TimedSyncs(files, config.logDirs(), clock, metrics),
                         new SystemRandom(),
-                        PooledByteBufAllocator.DEFAULT,
+                        memory.direct().watch(PooledByteBufAllocator.DEFAULT),
                         store,
                         memory));
     }
