@@ -133,7 +133,9 @@ final class LogReads {
             BatchSelection selection = new BatchSelection(
                     new Selection(fromIndex, last, wanted.maxBytes(), wanted.atLeastOne(), wanted.content()));
             tail.read(fromIndex, selection);
-            return CompletableFuture.completedFuture(selection.toResult());
+            // A consumer may leave its response unread for long. A link copies entries only when it backs up.
+            return CompletableFuture.completedFuture(
+                    wanted.withRaftEntries() ? selection.toResult() : selection.toCompactResult());
         }
         return readFile(wanted, last);
     }

@@ -2,6 +2,7 @@ package io.flotilla.broker.share;
 
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.wire.buffer.Slices;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -108,7 +109,7 @@ final class Chunk {
     }
 
     /**
-     * Returns some of the bytes without copying them; the caller releases the result.
+     * Returns some of the bytes; the caller releases the result. Copies only a small part of a chunk in memory.
      *
      * @param bounds the start and end position of each part
      */
@@ -117,12 +118,12 @@ final class Chunk {
         for (int i = 0; i < bounds.size(); i += 2) {
             FileBytes.addRetainedPart(bytes, bounds.get(i), bounds.get(i + 1), parts);
         }
-        if (parts.size() == 1) {
-            return parts.get(0);
+        ByteBuf joined = parts.size() == 1 ? parts.get(0) : Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new));
+        if (!FileBytes.areIn(bytes)) {
+            return Slices.compact(joined);
         }
-        ByteBuf joined = Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new));
         // The encoder copies small records unless they are read-only, and a copy from a file blocks.
-        return FileBytes.areIn(bytes) ? joined.asReadOnly() : joined;
+        return joined.isReadOnly() ? joined : joined.asReadOnly();
     }
 
     void release() {

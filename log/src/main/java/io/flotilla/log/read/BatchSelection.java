@@ -4,6 +4,7 @@ import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.Places;
 import io.flotilla.log.segment.Selection;
+import io.flotilla.wire.buffer.Slices;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
@@ -137,14 +138,25 @@ public final class BatchSelection {
         return toResult(false);
     }
 
+    /** Like {@link #toResult()}, but copies batches that would keep much larger buffers alive. */
+    public ReadResult.Batches toCompactResult() {
+        return toResult(Slices.compact(joined()), false);
+    }
+
     /** @param cut whether there is more that would have been read with a higher limit, or from another file */
     ReadResult.Batches toResult(boolean cut) {
-        ByteBuf buffer =
-                switch (slices.size()) {
-                    case 0 -> Unpooled.EMPTY_BUFFER;
-                    case 1 -> slices.get(0);
-                    default -> Unpooled.wrappedBuffer(slices.toArray(new ByteBuf[0]));
-                };
+        return toResult(joined(), cut);
+    }
+
+    private ByteBuf joined() {
+        return switch (slices.size()) {
+            case 0 -> Unpooled.EMPTY_BUFFER;
+            case 1 -> slices.get(0);
+            default -> Unpooled.wrappedBuffer(slices.toArray(new ByteBuf[0]));
+        };
+    }
+
+    private ReadResult.Batches toResult(ByteBuf buffer, boolean cut) {
         return new ReadResult.Batches(
                 buffer, selection.firstIndex(), selection.passedIndex(), cut || selection.isFull());
     }
