@@ -6,6 +6,7 @@ import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.wire.buffer.Slices;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;
@@ -35,6 +36,12 @@ final class PeerLink implements ConnectionHandler {
     private static final long MAX_PAUSE_MS = 500;
     /** More bytes waiting than this would only arrive too late to be of use, unless it is for a single frame that they are so many. */
     static final long MAX_PENDING_BYTES = 64L << 20;
+
+    /** Behind so many bytes, a frame may wait for longer than the requests whose batches it holds. */
+    private static final long BACKED_UP_BYTES = 256 << 10;
+
+    /** A waiting frame is copied if it keeps more than this many times its size alive. One follower's share of a request is larger. */
+    private static final int MAX_RETAINED_RATIO = 8;
     /**
      * More than any broker sends. What clients may send is no measure: a frame between brokers carries whole batches, of several partitions
      * and of the cluster metadata, and a link that refused one would break again each time it is sent.
@@ -129,9 +136,10 @@ final class PeerLink implements ConnectionHandler {
             largestFrame.accumulateAndGet(payload.readableBytes(), Math::max);
         }
         Connection to = lane == Peers.MAIN ? all.main() : all.of(lane);
+        ByteBuf kept = to.pendingBytes() > BACKED_UP_BYTES ? Slices.compact(payload, MAX_RETAINED_RATIO) : payload;
         ByteBuf frame;
         try {
-            frame = encode(to.allocator(), new PeerFrameRequest(payload), (short) 0, 0);
+            frame = encode(to.allocator(), new PeerFrameRequest(kept), (short) 0, 0);
         } catch (OutOfMemoryError e) {
             // Memory outside the heap is bounded; what the payload held of it is free again.
             return false;
