@@ -1,6 +1,7 @@
 package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.request.Route;
+import io.flotilla.wire.buffer.Slices;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -21,6 +22,7 @@ final class Exchange {
     private final ByteBuf frame;
 
     private final int frameBytes;
+    private final long keptBytes;
     private final boolean large;
     private final long arrivedNanos;
     /** Null until the request is answered. */
@@ -48,8 +50,10 @@ final class Exchange {
         this.arrivedNanos = arrivedNanos;
         if (large || route.keepsFrame()) {
             this.frame = frame;
+            this.keptBytes = Slices.retainedBytes(frame);
         } else {
             this.frame = null;
+            this.keptBytes = 0;
             frame.release();
         }
     }
@@ -88,9 +92,9 @@ final class Exchange {
         return frameBytes;
     }
 
-    /** How much memory the frame takes until the request is answered. */
-    int keptBytes() {
-        return frame == null ? 0 : frameBytes;
+    /** How much memory the frame keeps alive until the request is answered: the whole buffer that it was read into. */
+    long keptBytes() {
+        return keptBytes;
     }
 
     boolean answered() {

@@ -66,12 +66,13 @@ public final class MemoryHealth {
     }
 
     private Problem outOfDirectMemory() {
-        String message = "Broker %s ran out of direct memory in the last %s minutes; it has %s, and its pools now hold %s"
-                .formatted(
-                        nodeId,
-                        DirectMemory.REPORTED_MINUTES,
-                        size(plan.sizeBytes(Area.DIRECT)),
-                        size(plan.usedBytes(Area.DIRECT)));
+        String message =
+                "Broker %s ran out of direct memory in the last %s minutes; it has %s, and its pools now hold %s"
+                        .formatted(
+                                nodeId,
+                                DirectMemory.REPORTED_MINUTES,
+                                size(plan.sizeBytes(Area.DIRECT)),
+                                size(plan.usedBytes(Area.DIRECT)));
         return new Problem("direct", true, false, message, DirectMemory.REMEDY);
     }
 

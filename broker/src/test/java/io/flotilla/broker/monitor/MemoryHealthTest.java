@@ -63,7 +63,8 @@ class MemoryHealthTest {
         nowNanos += TimeUnit.MINUTES.toNanos(9);
         assertThat(health.problems(id -> true))
                 .singleElement()
-                .matches(problem -> problem.refusing() && problem.message().startsWith("Broker 1 ran out of direct memory"));
+                .matches(problem ->
+                        problem.refusing() && problem.message().startsWith("Broker 1 ran out of direct memory"));
 
         nowNanos += TimeUnit.MINUTES.toNanos(1);
         assertThat(health.problems(id -> true)).isEmpty();

@@ -75,7 +75,8 @@ class TailMemoryTest {
         int batchBytes = 128 << 10;
         for (int i = 0; i < 40; i++) {
             ByteBuf frame = frame();
-            boolean copied = Slices.retainedBytes(add(busy, frame, 0, batchBytes).bytes()) == batchBytes;
+            boolean copied =
+                    Slices.retainedBytes(add(busy, frame, 0, batchBytes).bytes()) == batchBytes;
             frame.release();
 
             assertThat(copied).isEqualTo(i * (FRAME_BYTES - batchBytes) > 2 * LIMIT_BYTES);
