@@ -1,6 +1,7 @@
 package io.flotilla.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +52,37 @@ class BrokerTest {
         assertThat(broker.ready()).succeedsWithin(PATIENCE);
         assertThat(data.resolve("__cluster_metadata-0")).isDirectoryNotContaining("glob:**/write-caching");
         broker.shutdown();
+    }
+
+    @Test
+    void aZooKeeperClustersFileIsRefusedOnlyWithoutData() throws StartException {
+        Map<String, String> properties = new TreeMap<>(config().explicit());
+        properties.put("zookeeper.connect", "127.0.0.1:2181");
+        properties.put("default.replication.factor", "2");
+        BrokerConfig withZooKeeper = BrokerConfig.of(properties);
+        assertThatThrownBy(() -> Broker.start(withZooKeeper)).hasMessageContaining("needs several brokers");
+        assertThat(data).isEmptyDirectory();
+
+        startAndStop(config());
+        startAndStop(withZooKeeper);
+    }
+
+    @Test
+    void startsOnADirectoryThatWasMovedOrHoldsAVolumesOwnFiles() throws StartException, IOException {
+        Path volume = data;
+        data = Files.createDirectories(volume.resolve("old/lost+found")).getParent();
+        startAndStop(config());
+        data = Files.move(data, volume.resolve("new"));
+        startAndStop(config());
+    }
+
+    private static void startAndStop(BrokerConfig config) throws StartException {
+        Broker broker = Broker.start(config);
+        try {
+            assertThat(broker.ready()).succeedsWithin(PATIENCE);
+        } finally {
+            broker.shutdown();
+        }
     }
 
     @Test

@@ -29,6 +29,7 @@ public final class BrokerConfig {
     private final SortedMap<String, Object> values;
     private final Listeners listeners;
     private final Optional<String> warning;
+    private final Optional<String> firstStartProblem;
 
     /** Takes values that {@link ConfigReader} has checked. */
     BrokerConfig(
@@ -36,12 +37,14 @@ public final class BrokerConfig {
             SortedMap<String, String> derived,
             SortedMap<String, Object> values,
             Listeners listeners,
-            Optional<String> warning) {
+            Optional<String> warning,
+            Optional<String> firstStartProblem) {
         this.texts = Collections.unmodifiableSortedMap(texts);
         this.derived = Collections.unmodifiableSortedMap(derived);
         this.values = values;
         this.listeners = listeners;
         this.warning = warning;
+        this.firstStartProblem = firstStartProblem;
     }
 
     /**
@@ -117,6 +120,11 @@ public final class BrokerConfig {
     /** One line that names the settings that have no effect or may not mean what they seem to, if there are any. */
     public Optional<String> warning() {
         return warning;
+    }
+
+    /** Why a broker without data must not start with these properties. One with data has served with them, and only warns. */
+    public Optional<String> firstStartProblem() {
+        return firstStartProblem;
     }
 
     public int nodeId() {

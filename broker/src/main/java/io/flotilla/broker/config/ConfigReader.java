@@ -103,14 +103,18 @@ public final class ConfigReader {
         Optional<Listeners> listeners = ListenerResolver.resolve(draft);
         MirrorLinkProperties.check(draft);
         checkClusterSettings();
-        checkZooKeeperCluster();
         DependentLimits.reconcile(draft);
         ReplicationProperties.deriveDefaultFactor(draft);
         refuseIfAnyProblem();
         SortedMap<String, String> texts = new TreeMap<>();
         draft.entries.forEach((name, entry) -> texts.put(name, entry.value().trim()));
         return new BrokerConfig(
-                texts, draft.derived, draft.values, listeners.orElseThrow(), warning(listeners.orElseThrow()));
+                texts,
+                draft.derived,
+                draft.values,
+                listeners.orElseThrow(),
+                warning(listeners.orElseThrow()),
+                zooKeeperProblem());
     }
 
     private void checkClusterSettings() {
@@ -127,14 +131,15 @@ public final class ConfigReader {
     }
 
     /** A single broker's file looks the same but for its replication factors, and must keep working. */
-    private void checkZooKeeperCluster() {
+    private Optional<String> zooKeeperProblem() {
         if (!expectsZooKeeper()) {
-            return;
+            return Optional.empty();
         }
-        Stream.of(BrokerProperties.DEFAULT_REPLICATION_FACTOR, GroupProperties.OFFSETS_REPLICATION_FACTOR)
+        return Stream.of(BrokerProperties.DEFAULT_REPLICATION_FACTOR, GroupProperties.OFFSETS_REPLICATION_FACTOR)
                 .filter(factor -> draft.isSet(factor) && draft.get(factor) > 1)
                 .findFirst()
-                .ifPresent(factor -> draft.problem(factor, "needs several brokers. " + ALONE));
+                .map(factor ->
+                        ConfigDraft.describe(draft.entries.get(factor.name()), "needs several brokers. " + ALONE));
     }
 
     private boolean expectsZooKeeper() {

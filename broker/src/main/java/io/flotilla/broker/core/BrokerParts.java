@@ -3,6 +3,7 @@ package io.flotilla.broker.core;
 import io.flotilla.broker.clock.ClusterClock;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.TopicConfigs;
 import io.flotilla.broker.config.properties.BalanceProperties;
@@ -56,6 +57,7 @@ import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.fs.FileSystem;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ClusterIdentity;
 import java.io.IOException;
@@ -115,6 +117,7 @@ public final class BrokerParts {
     /** @throws IOException when a log directory cannot be used; the message says which and why */
     public static BrokerParts open(BrokerConfig config, Environment machine, Metrics metrics, Rules rules)
             throws IOException {
+        refuseWrongFirstStart(config, machine.files());
         ClusterClock clock = new ClusterClock(
                 machine.clock(), config.nodeId(), config.voters().keySet());
         Environment environment = rules.serving().usesClusterTime() ? machine.withClock(clock) : machine;
@@ -129,6 +132,14 @@ public final class BrokerParts {
         } catch (RuntimeException e) {
             directories.close();
             throw e;
+        }
+    }
+
+    /** Comes before the directories open, or the next start would find them used. */
+    private static void refuseWrongFirstStart(BrokerConfig config, FileSystem files) {
+        Optional<String> problem = config.firstStartProblem();
+        if (problem.isPresent() && LogDirectories.areUnused(config.logDirs(), files)) {
+            throw new ConfigException(List.of(problem.get()));
         }
     }
 

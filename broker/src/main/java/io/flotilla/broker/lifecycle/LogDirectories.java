@@ -7,6 +7,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.log.LogRules;
 import io.flotilla.log.dir.KafkaData;
 import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.fs.TooManyOpenFilesException;
 import io.flotilla.log.meta.HardState;
@@ -116,6 +117,20 @@ public final class LogDirectories {
         } catch (IOException | RuntimeException e) {
             opened.forEach(LogDirectory::close);
             throw e;
+        }
+    }
+
+    /** Whether no broker has used any of these directories. One that cannot be read may have been used. Only reads. */
+    public static boolean areUnused(Collection<Path> paths, FileSystem files) {
+        try {
+            for (Path path : paths) {
+                if (files.exists(path.resolve(MetaProperties.FILE))) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 

@@ -58,13 +58,14 @@ class KafkaFilesTest {
     @ValueSource(strings = {"default.replication.factor", "offsets.topic.replication.factor"})
     void oneOfSeveralZooKeeperBrokersNeedsVoters(String factor) {
         Map<String, String> file = new TreeMap<>(Map.of("broker.id", "2", "zookeeper.connect", "zk:2181", factor, "1"));
-        assertThat(BrokerConfig.of(file).nodeId()).isEqualTo(2);
+        assertThat(BrokerConfig.of(file).firstStartProblem()).isEmpty();
 
         file.put(factor, "3");
-        assertThatThrownBy(() -> BrokerConfig.of(file))
-                .hasMessageContainingAll(factor, "controller.quorum.voters", "remove zookeeper.connect");
+        assertThat(BrokerConfig.of(file).firstStartProblem().orElseThrow())
+                .contains(factor, "controller.quorum.voters", "remove zookeeper.connect");
 
         file.put("controller.quorum.voters", "1@127.0.0.1:9093");
+        assertThat(BrokerConfig.of(file).firstStartProblem()).isEmpty();
         assertThat(BrokerConfig.of(file).warning().orElseThrow()).doesNotContain("of its own");
     }
 

@@ -5,6 +5,7 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Json;
@@ -76,6 +77,9 @@ public final class StartCommand implements Callable<Integer> {
         try {
             broker = Broker.start(config);
         } catch (StartException e) {
+            if (e.getCause() instanceof ConfigException refused) {
+                throw refused;
+            }
             throw new CommandException(e.getMessage());
         }
         console.ifPresent(settings -> startConsole(settings, broker));

@@ -27,4 +27,19 @@ class StartCommandTest extends CommandFixture {
         assertThat(flotilla("start", dir.resolve("nothing").toString())).isEqualTo(2);
         assertThat(flotilla("start", dir.toString())).isEqualTo(2);
     }
+
+    @Test
+    void aNewBrokerOfAZooKeeperClusterIsRefusedWithTwoEveryTime() throws IOException {
+        Path file = Files.writeString(dir.resolve("server.properties"), """
+                broker.id=1
+                default.replication.factor=2
+                zookeeper.connect=127.0.0.1:2181
+                log.dirs=%s
+                """.formatted(
+                        dir.resolve("data").toString().replace('\\', '/')));
+
+        assertThat(flotilla("start", file.toString())).isEqualTo(2);
+        assertThat(err()).contains("flotilla: " + file + ":2: default.replication.factor: needs several brokers");
+        assertThat(dir.resolve("data")).doesNotExist();
+    }
 }

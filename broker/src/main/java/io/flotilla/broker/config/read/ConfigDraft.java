@@ -63,7 +63,12 @@ public final class ConfigDraft {
     }
 
     public void problem(Entry entry, String what) {
-        problems.add(entry.origin() + ": " + entry.name() + ": " + what);
+        problems.add(describe(entry, what));
+    }
+
+    /** Words a problem with an entry, without recording it. */
+    public static String describe(Entry entry, String what) {
+        return entry.origin() + ": " + entry.name() + ": " + what;
     }
 
     public void problem(String what) {
