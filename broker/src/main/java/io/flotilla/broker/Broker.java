@@ -344,7 +344,7 @@ public final class Broker {
         return listener.address();
     }
 
-    /** Completes when the broker is ready for the first time. */
+    /** Completes when the broker is ready for the first time, or would be but for a full disk. */
     public CompletableFuture<Void> ready() {
         return readiness.ready();
     }

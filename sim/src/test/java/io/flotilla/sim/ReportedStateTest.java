@@ -327,6 +327,71 @@ class ReportedStateTest {
         cluster.runUntil(() -> unready(4).isEmpty());
     }
 
+    /** Leaves the brokers 100 MiB, which is less than the reserve. */
+    private void fillDisks(int... brokers) {
+        for (int broker : brokers) {
+            cluster.broker(broker).disk().fill(100 << 20);
+        }
+        cluster.run(4_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFullFollowerIsNotReadyUnlessAllBrokersAreFull(boolean upgradesFormat) {
+        cluster = new CalmCluster(Map.of("feature.auto.upgrade.enable", String.valueOf(upgradesFormat)));
+        cluster.start(3);
+        create(1, 2, 3);
+        fillDisks(3);
+        assertThat(unready(1, 2, 3)).containsExactly(3);
+        assertThat(problems(3)).singleElement().asString().endsWith("short of space: /data");
+        fillDisks(2);
+        assertThat(unready(1, 2, 3)).containsExactly(2, 3);
+
+        fillDisks(1);
+        assertThat(unready(1, 2, 3)).isEmpty();
+        List<SimBroker> all = List.of(cluster.broker(1), cluster.broker(2), cluster.broker(3));
+        all.forEach(SimBroker::kill);
+        all.forEach(SimBroker::start);
+        cluster.runUntil(() -> unready(1, 2, 3).isEmpty());
+    }
+
+    @Test
+    void aFullFollowerIsReadyOnceItHasSpaceAndHasCaughtUp() {
+        cluster = new CalmCluster(Map.of("replica.lag.time.max.ms", "2000"));
+        cluster.start(3);
+        create(1, 2, 3);
+        fillDisks(3);
+        for (int i = 0; i < 100; i++) {
+            assertThat(produce(1, 100_000)).isEqualTo(ErrorCode.NONE);
+        }
+        cluster.run(3_000);
+        cluster.broker(3).disk().setSpeed(2_000_000, 0);
+        cluster.broker(3).disk().makeRoom();
+        cluster.runUntil(() -> unready(3).isEmpty());
+        assertThat(state(1).inSync()).contains(3);
+    }
+
+    @Test
+    void aFullBrokerStartsButIsNotReady() {
+        cluster.start(3);
+        create(1, 2, 3);
+        fillDisks(3);
+        cluster.broker(3).kill();
+        cluster.broker(3).start();
+        cluster.runUntil(() -> {
+            assertThat(problems(3)).isNotEmpty();
+            return cluster.broker(3).isReady();
+        });
+    }
+
+    @Test
+    void aFullBrokerThatStandsInForNoOtherIsReady() {
+        cluster.start(3);
+        create(3);
+        fillDisks(3);
+        assertThat(unready(1, 2, 3)).isEmpty();
+    }
+
     @Test
     void mostBrokersStayReadyWhenAPartitionAndTheMetadataLoseTheirMajority() {
         cluster.start(5);

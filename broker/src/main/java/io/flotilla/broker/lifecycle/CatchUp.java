@@ -68,6 +68,14 @@ public final class CatchUp {
         return select(replicas.all().stream().filter(replica -> !caughtUp.contains(replica.id())), this::isBehind);
     }
 
+    /** Makes {@link #behind} wait for each replica again, as after a start. */
+    public void restart() {
+        caughtUp.clear();
+        blockedSinceNanos.clear();
+        outOfSyncSinceNanos.clear();
+        checked = null;
+    }
+
     /** Completes, on any loop, with the sorted names of the replicas that every call for the last 10 s has found out of sync. */
     public CompletableFuture<List<String>> fallenBehind() {
         boolean isInMinority = isInMinority();
@@ -148,7 +156,7 @@ public final class CatchUp {
         return !isInSync(id, quorum) && !cannotGetVote(quorum, assignment) && !waitsForSpace(replica);
     }
 
-    /** Such a replica may never catch up, and its broker must serve the requests that free space. */
+    /** Such a replica cannot catch up. {@link SpaceShortage} decides whether its broker is ready. */
     private static boolean waitsForSpace(Replica replica) {
         return replica.directory().isShortOfSpace() && replica.leaderId() != QuorumView.NO_NODE;
     }

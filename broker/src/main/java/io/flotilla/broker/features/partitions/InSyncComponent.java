@@ -1,9 +1,13 @@
 package io.flotilla.broker.features.partitions;
 
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.fitness.PeerDisks;
 import io.flotilla.broker.lifecycle.CatchUp;
+import io.flotilla.broker.lifecycle.SpaceShortage;
+import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports in-sync replicas to the other brokers once they can read such reports, and keeps the broker from being ready until its
- * replicas have caught up, and again while some have fallen behind.
+ * replicas have caught up, and again while some have fallen behind or lack free space.
  */
 @NullMarked
 public final class InSyncComponent implements Component {
@@ -31,12 +35,16 @@ public final class InSyncComponent implements Component {
     private static final int REPLICAS_PER_PAUSE_MS = 10;
 
     private static final int MAX_NAMES = 5;
+    private static final String CATCHING_UP = "replicas are catching up";
 
     private final BrokerParts parts;
     private final CatchUp catchUp;
+    private final SpaceShortage shortage;
     private final PeriodicTask poll;
-    private volatile @Nullable String problem = "replicas are catching up";
+    private volatile @Nullable String problem = CATCHING_UP;
+    private volatile @Nullable String spaceProblem;
     private boolean hasCaughtUp;
+    private List<LogDirectory> full = List.of();
 
     public InSyncComponent(BrokerParts parts) {
         this.parts = parts;
@@ -46,7 +54,17 @@ public final class InSyncComponent implements Component {
                 parts.leaders(),
                 parts.view(),
                 parts.environment().clock());
-        this.poll = PeriodicTask.adaptive(parts.metadataLoop(), POLL_MS, this::check);
+        this.shortage = new SpaceShortage(
+                parts.config().nodeId(),
+                parts.replicas(),
+                parts.metadata(),
+                parts.fitness(),
+                new PeerDisks(parts.peers()),
+                parts.config().get(StorageProperties.MIN_FREE_BYTES));
+        this.poll = PeriodicTask.adaptive(
+                parts.metadataLoop(), POLL_MS, () -> checkSpace().thenCompose(checked -> check()));
+        // A condition of its own, so that a broker with a full disk still completes its start.
+        parts.health().require("space", () -> spaceProblem);
     }
 
     @Override
@@ -62,6 +80,39 @@ public final class InSyncComponent implements Component {
     @Override
     public void metadataLoaded() {
         poll.start(0);
+    }
+
+    /** Completes on the metadata loop. */
+    private CompletionStage<Void> checkSpace() {
+        List<LogDirectory> before = full;
+        full = parts.directories()
+                .working()
+                .filter(LogDirectory::isShortOfSpace)
+                .toList();
+        if (!full.containsAll(before)) {
+            // The replicas that waited for space lack what was written meanwhile.
+            catchUp.restart();
+            hasCaughtUp = false;
+            problem = CATCHING_UP;
+        }
+        if (full.isEmpty()) {
+            spaceProblem = null;
+            return CompletableFuture.completedFuture(null);
+        }
+        return shortage.makesUnready(full).thenAcceptAsync(this::concludeSpace, parts.metadataLoop());
+    }
+
+    private void concludeSpace(boolean isUnready) {
+        String found = isUnready
+                ? "replicas take no records, because log directories are short of space: "
+                        + names(full.stream()
+                                .map(directory -> directory.path().toString())
+                                .toList())
+                : null;
+        if (found != null && spaceProblem == null) {
+            LOG.warn("Broker {} is not ready: {}", parts.config().nodeId(), found);
+        }
+        spaceProblem = found;
     }
 
     private CompletionStage<Long> check() {
