@@ -21,6 +21,8 @@ tests:
       - {series: 'flotilla_event_loop_delay_seconds_bucket{job="flotilla",instance="b1",le="0.5"}', values: 0+599x40}
       - {series: 'flotilla_event_loop_delay_seconds_count{job="flotilla",instance="b1"}', values: 0+600x40}
       - {series: 'flotilla_broker_unfit{job="flotilla",instance="b1",reason="clock_skew"}', values: 1+0x40}
+      - {series: 'flotilla_clock_disagrees{job="flotilla",instance="b1"}', values: 1+0x40}
+      - {series: 'flotilla_clock_disagrees{job="flotilla",instance="b2"}', values: 1+0x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_group_expired_age_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
@@ -60,6 +62,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSlowDisk",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaEventLoopDelayed",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b1",reason="clock_skew"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b2"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaConsumerLag",severity="warning",job="flotilla",group="billing",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaRecordsExpiredUnread",severity="warning",job="flotilla",group="billing",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTransactionStuck",severity="warning",job="flotilla",instance="b1"}'}

@@ -120,7 +120,7 @@ groups:
           description: "Longer delays move leaders. Search the broker's log for 'Event loop'. If the loop used little CPU, check for CPU limits, long collections and slow disks."
 
       - alert: FlotillaClockSkew
-        expr: flotilla_broker_unfit{reason="clock_skew"} > 0
+        expr: flotilla_broker_unfit{reason="clock_skew"} > 0 or ignoring (reason) flotilla_clock_disagrees > 0
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -36,3 +36,9 @@ response
     connected    bool        # the connection that this broker opens is up
   cleanupPaused  bool        # log.cleanup.paused
   pausedGroups   []string    tag 0   # the first 100 groups with the setting `paused`
+  clockProblem   string      tag 1   # how its clock disagrees with the others', also if it stays fit; empty if it agrees
+  strayLogs      []StrayLogs tag 2   # one for each working log directory that has any
+    path         string      # of the log directory; absolute
+    count        int32
+    bytes        int64
+    largest      []string    # the directory names of the five largest, in that order

@@ -219,6 +219,33 @@ class LogDirectoryTest {
     }
 
     @Test
+    void measuresStrayLogsUntilAnOperatorDeletesThem() throws IOException {
+        LogDirectory directory = open(NODE_1);
+        directory.upkeep(0);
+        close(openLog(directory, TOPIC));
+        Path stray = directory.logs().setAside(TOPIC, "");
+        directory.upkeep(0);
+        Map<String, Long> sizes = Map.copyOf(directory.strays().sizes());
+        assertThat(sizes).containsOnlyKeys(stray.getFileName().toString());
+        assertThat(sizes.values()).allMatch(bytes -> bytes > 0);
+        close(directory);
+
+        LogDirectory again = open(NODE_1);
+        again.upkeep(0);
+        assertThat(again.strays().sizes()).isEqualTo(sizes);
+        close(openLog(again, TOPIC));
+        Path second = again.logs().setAside(TOPIC, "");
+        SmallFiles.deleteDirectory(disk, stray);
+        SmallFiles.deleteDirectory(disk, second);
+        for (int seconds = 0; seconds < 20; seconds++) {
+            again.upkeep(0);
+        }
+        assertThat(again.strays().sizes()).isEmpty();
+        assertThat(again.failure()).isNull();
+        close(again);
+    }
+
+    @Test
     void handlesTheLongestTopicName() throws IOException {
         LogId longest = new LogId("x".repeat(249), new UUID(7, 8), 1000);
         LogDirectory directory = open(NODE_1);

@@ -11,6 +11,8 @@ import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeBrokerStatusRequest;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
@@ -128,6 +130,26 @@ class WrongClockTest {
 
         assertThat(produce("orders")).isEqualTo(1);
         assertThat(unfit()).isEmpty();
+    }
+
+    @Test
+    void clocksThatDriftApartMoveNoLeaderAndTheirCommonJumpRefusesNothing() {
+        start();
+        cluster.broker(1).setClockError(30_000);
+        cluster.broker(2).setClockError(15_000);
+        cluster.run(15_000);
+        assertThat(unfit()).isEmpty();
+        assertThat(cluster.leaderOf("orders-0")).isEqualTo(1);
+        var status = new DescribeBrokerStatusRequest();
+        assertThat(cluster.await(cluster.call(
+                        1, status, 0, DescribeBrokerStatusResponse.class, DescribeBrokerStatusResponse::clockProblem)))
+                .startsWith("the clock of broker 1 is");
+
+        long jumpMs = 8 * 3_600_000;
+        IDS.forEach(id -> cluster.broker(id).setClockError(jumpMs + (3 - id) * 15_000L));
+        producer.process().jump(jumpMs);
+        cluster.run(3_000);
+        assertThat(produce("orders")).isZero();
     }
 
     @Test

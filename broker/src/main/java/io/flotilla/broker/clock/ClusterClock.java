@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  *   <li>the {@linkplain ClockComparison#cautiousMs most cautious} of the times at which the brokers started, continued likewise.
  * </ol>
  *
+ * If {@linkplain ClockComparison#movedTogetherFrom all clocks leave} the second or third together, the time follows the nearest clock.
  * So no caller sees a jump until a majority has jumped. Thread-safe; {@link #millis} takes a lock at most about once a second.
  */
 public final class ClusterClock implements Clock {
@@ -38,7 +39,7 @@ public final class ClusterClock implements Clock {
 
     /** The result of a comparison. It holds while the system clock is less than {@link #CHECK_INTERVAL_MS} past {@code systemMs}. */
     private record Check(
-            long systemMs, long skewMs, @Nullable String problem) {}
+            long systemMs, long skewMs, @Nullable String problem, boolean isOutlier) {}
 
     private final Clock system;
     private final int nodeId;
@@ -62,7 +63,7 @@ public final class ClusterClock implements Clock {
         this.system = system;
         this.nodeId = nodeId;
         this.brokers = () -> voters;
-        this.last = new Check(system.millis(), 0, null);
+        this.last = new Check(system.millis(), 0, null, false);
         this.startOriginMs = last.systemMs() - monotonicMs();
         this.clusterOriginMs = startOriginMs;
     }
@@ -91,6 +92,12 @@ public final class ClusterClock implements Clock {
     /** Compares the clocks now, and returns what is wrong with this broker's, as a clause for operators. */
     public Optional<String> problem() {
         return Optional.ofNullable(check().problem());
+    }
+
+    /** Like {@link #problem}, but only if that is a reason to let other brokers lead. */
+    public Optional<String> reasonNotToLead() {
+        Check check = check();
+        return Optional.ofNullable(check.isOutlier() ? check.problem() : null);
     }
 
     /** Sets {@link ClockReading#storedMs}. */
@@ -139,9 +146,8 @@ public final class ClusterClock implements Clock {
             clusterMs = isTolerable(own.systemMs() - majorityMs.getAsLong()) ? own.systemMs() : majorityMs.getAsLong();
             warnOfJump(clusterMs - clusterOriginMs - monotonicMs);
             confirmed = true;
-        } else if (!confirmed && !samples.isEmpty()) {
-            clusterMs = clocks.confirmedMs().orElseGet(clocks::cautiousMs);
-            confirmed = clocks.confirmedMs().isPresent();
+        } else if (!samples.isEmpty()) {
+            clusterMs = timeWithoutMajority(clocks, clusterMs);
         }
         clusterOriginMs = clusterMs - monotonicMs;
 
@@ -157,7 +163,21 @@ public final class ClusterClock implements Clock {
                 problem = describe(own.systemMs() - otherMs.getAsLong(), "a peer's, and no majority of clocks agrees");
             }
         }
-        return publish(new Check(own.systemMs(), skewMs, problem));
+        return publish(new Check(own.systemMs(), skewMs, problem, clocks.isOutlier(own.systemMs(), clusterMs)));
+    }
+
+    private long timeWithoutMajority(ClockComparison clocks, long keptMs) {
+        long clusterMs = keptMs;
+        if (!confirmed) {
+            clusterMs = clocks.confirmedMs().orElseGet(clocks::cautiousMs);
+            confirmed = clocks.confirmedMs().isPresent();
+        }
+        OptionalLong movedMs = clocks.movedTogetherFrom(clusterMs);
+        if (movedMs.isPresent()) {
+            confirmed = true;
+            warnOfJump(movedMs.getAsLong() - clusterMs);
+        }
+        return movedMs.orElse(clusterMs);
     }
 
     /** The time may move by the tolerance on each side of the median without any clock jumping. */

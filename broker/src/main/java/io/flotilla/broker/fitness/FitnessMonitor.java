@@ -27,7 +27,7 @@ public final class FitnessMonitor {
 
     public static FitnessCheck clockCheck(ClusterClock clock) {
         return () -> CompletableFuture.completedFuture(
-                clock.problem().map(detail -> Problem.of(Reason.CLOCK_SKEW, detail)).stream()
+                clock.reasonNotToLead().map(detail -> Problem.of(Reason.CLOCK_SKEW, detail)).stream()
                         .toList());
     }
 

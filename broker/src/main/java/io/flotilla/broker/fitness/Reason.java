@@ -15,7 +15,7 @@ public enum Reason {
     BROKEN_LINK,
     /** A link keeps stalling. */
     LOSSY_LINK,
-    /** The system clock disagrees with the other brokers'. */
+    /** The system clock disagrees with the other brokers', and is the odd one out. */
     CLOCK_SKEW;
 
     /** The name in lower case, such as {@code disk_full}. */

@@ -28,7 +28,7 @@ public final class DescribeBrokerStatusHandler
     private static final int MAX_PAUSED_GROUPS = 100;
 
     private final int nodeId;
-    private final Supplier<DescribeBrokerStatusResponse.Builder> listenerStatus;
+    private final Supplier<DescribeBrokerStatusResponse.Builder> ownStatus;
     private final MetadataCache metadata;
     private final IntSupplier defaultReplicationFactor;
     private final Shards shards;
@@ -37,9 +37,10 @@ public final class DescribeBrokerStatusHandler
     private final Fitness fitness;
     private final BooleanSupplier cleanupPaused;
 
+    /** @param ownStatus starts a response with the facts about listeners, the clock and stray logs */
     public DescribeBrokerStatusHandler(
             int nodeId,
-            Supplier<DescribeBrokerStatusResponse.Builder> listenerStatus,
+            Supplier<DescribeBrokerStatusResponse.Builder> ownStatus,
             MetadataCache metadata,
             IntSupplier defaultReplicationFactor,
             Shards shards,
@@ -48,7 +49,7 @@ public final class DescribeBrokerStatusHandler
             Fitness fitness,
             BooleanSupplier cleanupPaused) {
         this.nodeId = nodeId;
-        this.listenerStatus = listenerStatus;
+        this.ownStatus = ownStatus;
         this.metadata = metadata;
         this.defaultReplicationFactor = defaultReplicationFactor;
         this.shards = shards;
@@ -82,7 +83,7 @@ public final class DescribeBrokerStatusHandler
     @Override
     public CompletableFuture<DescribeBrokerStatusResponse> handle(
             RequestContext context, DescribeBrokerStatusRequest request) {
-        return CompletableFuture.completedFuture(listenerStatus
+        return CompletableFuture.completedFuture(ownStatus
                 .get()
                 .defaultReplicationFactor(defaultReplicationFactor.getAsInt())
                 .problems(problems())

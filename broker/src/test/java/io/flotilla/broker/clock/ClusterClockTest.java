@@ -8,12 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterClockTest {
     private static final long YEAR_MS = 365 * 86_400_000L;
+    private static final long HOUR_MS = 3_600_000;
     private static final long START_MS = 1_800_000_000_000L;
 
     private final Map<Integer, ClusterClock> running = new TreeMap<>();
@@ -100,6 +105,80 @@ class ClusterClockTest {
         assertThat(blamed()).containsExactly(1, 2);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theTimeFollowsACommonJumpOfClocksThatHaveDriftedApart(boolean onceAgreed) {
+        if (onceAgreed) {
+            start(1, 2, 3);
+        }
+        setErrors(0, 15_000, 30_000);
+        if (!onceAgreed) {
+            start(1, 2, 3);
+        }
+        run(60);
+        assertAllRead(nowMs);
+
+        setErrors(8 * HOUR_MS, 8 * HOUR_MS + 15_000, 8 * HOUR_MS + 30_000);
+        run(2);
+        assertAllRead(nowMs + 8 * HOUR_MS);
+        for (int id : List.of(1, 2, 3)) {
+            start(id);
+            assertAllRead(nowMs + 8 * HOUR_MS);
+        }
+
+        setErrors(0, 15_000, 30_000);
+        run(2);
+        assertAllRead(nowMs + 30_000);
+        setErrors(0, 0, 0);
+        run(2);
+        assertAllRead(nowMs);
+    }
+
+    @Test
+    void theTimeFollowsACommonJumpWhileABrokerIsDown() {
+        start(1, 2, 3);
+        running.remove(3);
+        setErrors(8 * HOUR_MS, 8 * HOUR_MS + 15_000);
+        run(15);
+        assertAllRead(nowMs + 8 * HOUR_MS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 20, 40", "0, 480, 481", "-20, 20, 40", "480, 960, 1440"})
+    void clocksThatDoNotMoveTogetherLeaveTheTimeAlone(long first, long second, long third) {
+        start(1, 2, 3);
+        setErrors(first * 60_000, second * 60_000, third * 60_000);
+        run(60);
+        assertAllRead(nowMs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0 15 30, ''",
+        "0 15, ''",
+        "0 3600 7200, ''",
+        "0 15 30 45 60, ''",
+        "0 0 15, 3",
+        "0 3600, 2",
+        "0 0 0 15 -15, 4 5"
+    })
+    void onlyAnOddClockKeepsItsBrokerFromLeading(String errorSeconds, String unfit) {
+        long[] errors = Stream.of(errorSeconds.split(" "))
+                .mapToLong(seconds -> 1_000 * Long.parseLong(seconds))
+                .toArray();
+        brokers = IntStream.rangeClosed(1, errors.length).boxed().collect(Collectors.toSet());
+        setErrors(errors);
+        start(IntStream.rangeClosed(1, errors.length).toArray());
+        run(60);
+
+        assertThat(blamed()).isNotEmpty();
+        assertThat(running.keySet().stream()
+                        .filter(id -> running.get(id).reasonNotToLead().isPresent())
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(unfit);
+    }
+
     @Test
     void aSingleBrokerFollowsItsClockAtOnceAndSaysSo() {
         brokers = Set.of(1);
@@ -142,6 +221,10 @@ class ClusterClockTest {
             running.get(id).join(() -> brokers);
         }
         run(1);
+    }
+
+    private void setErrors(long... fromBrokerOne) {
+        System.arraycopy(fromBrokerOne, 0, errorMs, 1, fromBrokerOne.length);
     }
 
     private void drift(long stepMs, int seconds) {

@@ -20,6 +20,8 @@ final class BrokerChecks {
     /** The disk checks report these, also for older brokers. */
     private static final List<String> REASONS_WITH_OWN_KIND = List.of("disk_full", "disk_slow");
 
+    private static final String CLOCK_SKEW = "clock_skew";
+
     private BrokerChecks() {}
 
     static Stream<Finding> down(ClusterState cluster) {
@@ -47,8 +49,19 @@ final class BrokerChecks {
                                 "Broker %d waits before it leads again. Its last problem: %s"
                                         .formatted(broker.id(), problem.detail()))
                         : new Finding(
-                                problem.reason().equals("clock_skew") ? Kind.CLOCK_SKEW : Kind.BROKER_UNFIT,
+                                problem.reason().equals(CLOCK_SKEW) ? Kind.CLOCK_SKEW : Kind.BROKER_UNFIT,
                                 "Broker %d is unfit to lead: %s".formatted(broker.id(), problem.detail()))));
+    }
+
+    /** The clocks that disagree although their brokers stay fit. {@link #fitness} reports the others. */
+    static Stream<Finding> clocks(ClusterState cluster) {
+        return cluster.brokers().stream()
+                .filter(broker -> !broker.status().clockProblem().isEmpty())
+                .filter(broker -> broker.status().problems().stream()
+                        .noneMatch(problem -> problem.reason().equals(CLOCK_SKEW) && !problem.recovering()))
+                .map(broker -> new Finding(
+                        Kind.CLOCK_SKEW,
+                        "The brokers' clocks disagree: " + broker.status().clockProblem()));
     }
 
     /** Advises a decommission only where the cluster would accept and finish it. */

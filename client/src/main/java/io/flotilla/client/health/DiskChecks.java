@@ -6,7 +6,9 @@ import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.DiskForecast;
 import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse.StrayLogs;
 import io.flotilla.wire.message.ReplicaCodes;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,6 +32,30 @@ final class DiskChecks {
                 .filter(Disk::slow)
                 .map(disk -> new Finding(
                         Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
+    }
+
+    static Stream<Finding> strayLogs(ClusterState cluster) {
+        return cluster.brokers().stream()
+                .flatMap(broker -> broker.status().strayLogs().stream().map(strays -> strayLogs(broker, strays)));
+    }
+
+    private static Finding strayLogs(Broker broker, StrayLogs strays) {
+        String message = "Log directory %s of broker %d holds %s in %s: %s%s"
+                .formatted(
+                        strays.path(),
+                        broker.id(),
+                        Amounts.bytes(strays.bytes()),
+                        Amounts.count(strays.count(), "stray log"),
+                        String.join(", ", strays.largest()),
+                        strays.count() > strays.largest().size() ? " and smaller ones" : "");
+        String advice = "The broker has set them aside, and never reads them. `flotilla log dump -r` prints one."
+                + " If no records are missing, run `rm -r %s/*-stray` on its machine; the broker can keep running."
+                        .formatted(shellWord(strays.path()));
+        return new Finding(Kind.STRAY_LOGS, message, List.of(), advice);
+    }
+
+    private static String shellWord(String path) {
+        return path.matches("[\\w/.-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 
     private static String name(Broker broker, Disk disk) {

@@ -15,6 +15,7 @@ import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeBackupResponse.Alert;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse.StrayLogs;
 import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
@@ -44,6 +45,8 @@ class HealthTest {
     /** Connections that fail: 12 stands for the one from broker 1 to broker 2. */
     private final List<Integer> blocked = new ArrayList<>();
 
+    private final List<StrayLogs> strays = new ArrayList<>();
+    private String clockProblem = "";
     private Presence absence = Presence.DOWN;
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
 
@@ -309,6 +312,29 @@ class HealthTest {
         assertThat(Health.of(cluster()).status()).isEqualTo(Health.Status.HEALTHY);
     }
 
+    @Test
+    void aWrongClockIsReportedOnceWhetherOrNotItsBrokerLeads() {
+        clockProblem = "the clock of broker 1 is 15 s ahead";
+        assertThat(kinds()).containsExactly(Kind.CLOCK_SKEW);
+        unfit.add(new DescribeBrokerStatusResponse.Problem("clock_skew", clockProblem, false));
+        assertThat(messages()).containsExactly("Broker 1 is unfit to lead: " + clockProblem);
+    }
+
+    @Test
+    void strayLogsAreAdviceWithTheirSizeAndACommand() {
+        strays.add(new StrayLogs("/data", 1, 2_048, List.of("a-0.x-stray")));
+        strays.add(new StrayLogs("/it's data", 9, 4_096, List.of("b-0.x-stray", "b-1.x-stray")));
+        Health health = Health.of(cluster());
+
+        assertThat(health.status()).isEqualTo(Health.Status.HEALTHY);
+        assertThat(messages())
+                .containsExactly(
+                        "Log directory /data of broker 1 holds 2.0 KiB in 1 stray log: a-0.x-stray",
+                        "Log directory /it's data of broker 1 holds 4.0 KiB in 9 stray logs: b-0.x-stray, b-1.x-stray and smaller ones");
+        assertThat(health.findings().get(0).advice()).contains("`rm -r /data/*-stray`");
+        assertThat(health.findings().get(1).advice()).contains("`rm -r '/it'\\''s data'/*-stray`");
+    }
+
     private List<String> messages() {
         return Health.of(cluster()).findings().stream().map(Finding::message).toList();
     }
@@ -353,6 +379,8 @@ class HealthTest {
                         down.contains(id) ? absence : Presence.ANSWERS,
                         DescribeBrokerStatusResponse.builder()
                                 .problems(id == 1 ? unfit : List.of())
+                                .clockProblem(id == 1 ? clockProblem : "")
+                                .strayLogs(id == 1 ? strays : List.of())
                                 .build(),
                         id == 1 ? disks : List.of(),
                         id == 1 ? reports : List.of(),

@@ -211,7 +211,10 @@ public final class DirectoryLogs {
         if (isForeign(id)) {
             LOG.warn("Not deleting {}: the directory belongs to another topic", logFiles.directory());
         } else if (directory.files().exists(logFiles.directory()) && keepsFiles) {
-            LOG.warn("Set {} aside as {}", logFiles.directory(), logFiles.retire(LogFiles.STRAY));
+            LOG.warn(
+                    "Set {} aside as {}",
+                    logFiles.directory(),
+                    directory.strays().add(logFiles));
         } else if (directory.files().exists(logFiles.directory())) {
             removals.add(logFiles.retire(LogFiles.DELETE));
         }
@@ -238,7 +241,7 @@ public final class DirectoryLogs {
         if (isForeign(id)) {
             throw new IOException(filesOf(id).directory() + " belongs to another topic");
         }
-        Path stray = filesOf(id).retire(LogFiles.STRAY);
+        Path stray = directory.strays().add(filesOf(id));
         inventory.remove(id);
         open.setAside(id);
         HardStateJournal journal = directory.journal();

@@ -71,6 +71,7 @@ public final class LogDirectory {
     private final DirectorySync names;
     private final NewLogNames newNames;
     private final PacedRemovals removals;
+    private final StrayLogs strays;
     private LogInventory inventory;
     private StopNote stop;
     private DirectoryCounter counter;
@@ -100,6 +101,7 @@ public final class LogDirectory {
         this.space = new SpaceWatch(this.files, path, flusher);
         this.names = new DirectorySync(this.files, path);
         this.newNames = new NewLogNames(names, flusher);
+        this.strays = new StrayLogs(guard, path);
     }
 
     /**
@@ -251,6 +253,11 @@ public final class LogDirectory {
         return logs;
     }
 
+    /** The logs that are set aside here. Does not block. */
+    public StrayLogs strays() {
+        return strays;
+    }
+
     /**
      * Notes in the journal how far logs are known to be committed, by which recovery tells an interrupted write from damage.
      * To be called about every second. Does not block.
@@ -315,6 +322,7 @@ public final class LogDirectory {
         redo.setPaused(space.isLow());
         stop.noteRecovered();
         removals.tick();
+        strays.refresh();
     }
 
     private void verifyFiles() {

@@ -71,6 +71,9 @@ public final class FitnessComponent implements Component {
                 .gauge("flotilla_clock_skew_seconds", "How far an ignored system clock is ahead of the cluster's time")
                 .follow(() -> parts.clusterClock().skewMs() / 1_000);
         parts.metrics()
+                .gauge("flotilla_clock_disagrees", "1 while the system clock disagrees with the other brokers'")
+                .follow(() -> parts.clusterClock().problem().isPresent() ? 1 : 0);
+        parts.metrics()
                 .labelledGauge(
                         "flotilla_broker_unfit",
                         "1 while this broker is unfit to lead for this reason",

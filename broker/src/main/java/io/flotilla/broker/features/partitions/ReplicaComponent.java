@@ -17,7 +17,9 @@ import io.flotilla.broker.maintenance.ReadCommittedHandler;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.monitor.DescribeBrokerStatusHandler;
 import io.flotilla.broker.monitor.DiskTrends;
+import io.flotilla.broker.monitor.StrayReport;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -47,6 +49,13 @@ public final class ReplicaComponent implements Component {
                 parts.metrics(), replicas, parts.environment().clock());
     }
 
+    private DescribeBrokerStatusResponse.Builder ownStatus() {
+        return listeners
+                .status()
+                .clockProblem(parts.clusterClock().problem().orElse(""))
+                .strayLogs(StrayReport.of(parts.directories().working()));
+    }
+
     @Override
     public List<Handler<?, ?>> handlers() {
         return List.of(
@@ -56,7 +65,7 @@ public final class ReplicaComponent implements Component {
                         replicas, parts.environment().scheduler().blocking()),
                 new DescribeBrokerStatusHandler(
                         parts.config().nodeId(),
-                        listeners::status,
+                        this::ownStatus,
                         parts.metadata(),
                         () -> parts.layers(parts.metadata().image())
                                 .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR)
