@@ -111,7 +111,7 @@ final class LogAborts {
     private CompletableFuture<Found> readFiles(AbortedRanges ranges, long fromOffset, long toOffset) {
         LogState state = log.state();
         CompletableFuture<Found> future = new CompletableFuture<>();
-        store.reads().execute(() -> {
+        store.reads().execute(log.reads().kindAt(fromOffset), () -> {
             try {
                 Found found = new Found(state, ranges.read(store.fileSystem(), directory, fromOffset, toOffset), null);
                 loop.execute(() -> future.complete(found));

@@ -103,7 +103,12 @@ final class LogAppends {
                 TailChunk chunk =
                         log.tail().add(state.active(), position, bytes, firstIndex, state.lastIndex(), log.lastTerm());
                 log.writer().append(chunk, log.generation());
-                log.reads().appended(state.active(), position, state.active().size());
+                log.reads()
+                        .appended(
+                                firstIndex,
+                                state.active(),
+                                position,
+                                state.active().size());
             }
         }
     }

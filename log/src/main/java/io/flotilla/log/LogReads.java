@@ -11,6 +11,8 @@ import io.flotilla.log.read.FileRanges;
 import io.flotilla.log.read.FileRead;
 import io.flotilla.log.read.IndexLookup;
 import io.flotilla.log.read.LogReader;
+import io.flotilla.log.read.ReadKind;
+import io.flotilla.log.read.RecentAppends;
 import io.flotilla.log.read.Tail;
 import io.flotilla.log.read.TimeSearch;
 import io.flotilla.log.segment.FileRange;
@@ -48,6 +50,7 @@ final class LogReads {
     private final TimeSearch search;
     private final CheckedRanges checked;
     private final SequentialReads sequential = new SequentialReads();
+    private final RecentAppends recent;
     /** Of the log when positions were last known to mean what they meant, and how often segments had been swapped. */
     private int generation;
 
@@ -61,6 +64,7 @@ final class LogReads {
         this.reader = new LogReader(store.fileSystem(), store.patched(), store.allocator(), indexes);
         this.search = new TimeSearch(store.fileSystem(), indexes);
         this.checked = new CheckedRanges(store.recheckMs(), log::needsTick);
+        this.recent = new RecentAppends(store.nanoTime());
     }
 
     IndexLookup indexes() {
@@ -68,7 +72,8 @@ final class LogReads {
     }
 
     /** A part of a segment is about to be written, and is good. */
-    void appended(Segment segment, long from, long to) {
+    void appended(long firstIndex, Segment segment, long from, long to) {
+        recent.add(firstIndex);
         keepUp();
         checked.add(segment.baseOffset(), from, to);
     }
@@ -160,17 +165,19 @@ final class LogReads {
                 state.termStarts().from(wanted.fromIndex()),
                 wanted.fromFile() && store.recheckMs().getAsLong() > 0,
                 wanted.fromFile() ? checked.of(segment.baseOffset()) : FileRanges.NONE);
-        boolean expectedCold = place != null && place.isCold();
+        ReadKind kind = kindOf(wanted, place);
         int ofGeneration = log.generation();
         long ofSwaps = log.compaction().swaps();
         CompletableFuture<ReadResult> future = new CompletableFuture<>();
-        store.reads().execute(() -> {
+        store.reads().execute(kind, () -> {
             FileRead read = reader.read(range, request);
             loop.execute(() -> {
                 if (log.compaction().isSwappedSince(ofSwaps)) {
                     log.compaction().afterSwap(() -> readAgain(future, read.result(), wanted));
                 } else if (isStill(wanted, ofGeneration)) {
-                    learn(wanted, range, read, expectedCold);
+                    // Asked only now: the prefetch may have found the range cached while this read waited.
+                    boolean expectedCold = place != null && place.isCold();
+                    learn(wanted, kind, range, read, expectedCold);
                     if (read.result() instanceof ReadResult.Batches batches && hasOnlySkipped(batches, wanted, last)) {
                         readAgain(future, batches, after(batches, wanted));
                     } else {
@@ -182,6 +189,22 @@ final class LogReads {
             });
         });
         return future;
+    }
+
+    private ReadKind kindOf(Wanted wanted, SequentialReads.Place place) {
+        if (recent.contains(wanted.fromIndex())) {
+            return ReadKind.RECENT;
+        }
+        return switch (wanted.content()) {
+            case ENTRIES -> ReadKind.CATCH_UP;
+            case BATCHES -> ReadKind.INTERNAL;
+            case RECORDS -> place != null && place.isCold() ? ReadKind.COLD : ReadKind.OLDER;
+        };
+    }
+
+    /** The kind of a small read that accompanies a client's read at an offset. */
+    ReadKind kindAt(long offset) {
+        return recent.contains(log.indexOf(offset)) ? ReadKind.RECENT : ReadKind.OLDER;
     }
 
     /** Whether a read found nothing to send in its segment, and the range goes on. */
@@ -221,7 +244,7 @@ final class LogReads {
     }
 
     /** Remembers what a read found out, and reads ahead for whoever goes on where it ended. */
-    private void learn(Wanted wanted, FileRange range, FileRead read, boolean expectedCold) {
+    private void learn(Wanted wanted, ReadKind kind, FileRange range, FileRead read, boolean expectedCold) {
         if (read.result() instanceof ReadResult.Damaged) {
             checked.clear();
         }
@@ -243,7 +266,7 @@ final class LogReads {
                     range.end() - read.end());
             // The next read will find these bytes in the page cache, and must check them all the same.
             checked.remove(range.baseOffset(), read.end(), read.end() + length);
-            store.reads().execute(() -> {
+            store.reads().execute(kind, () -> {
                 boolean fromDisk = reader.prefetch(range, read.end(), length);
                 loop.execute(() -> place.setCold(fromDisk));
             });
@@ -321,7 +344,7 @@ final class LogReads {
         int ofGeneration = log.generation();
         long ofSwaps = log.compaction().swaps();
         long firstIndex = log.firstIndex();
-        store.reads().execute(() -> {
+        store.reads().execute(ReadKind.OLDER, () -> {
             RecordPosition found = RecordPosition.NONE;
             Throwable failure = null;
             try {

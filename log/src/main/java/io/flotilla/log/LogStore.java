@@ -4,6 +4,7 @@ import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;
 import io.flotilla.log.model.GroupId;
+import io.flotilla.log.read.ReadQueues;
 import io.flotilla.log.read.TailCache;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.write.LogWriter;
@@ -19,7 +20,8 @@ import java.util.function.LongSupplier;
  * What a {@link PartitionLog} needs of the directory it lives in.
  *
  * @param patched the same disk, for what stands beside a bad sector
- * @param reads runs what reads from files: so many at a time that writes and syncs find a thread
+ * @param reads runs what reads from files
+ * @param nanoTime a monotonic clock
  * @param recheckMs how long what was written or checked may be sent to consumers without being checked again, in milliseconds
  * @param formatVersion the newest format that files may be written in; it can rise at any time
  * @param cache what all logs of the directory hold in memory
@@ -34,7 +36,8 @@ public record LogStore(
         Flusher flusher,
         OpenSegments openSegments,
         Executor blocking,
-        Executor reads,
+        ReadQueues reads,
+        LongSupplier nanoTime,
         LongSupplier recheckMs,
         IntSupplier formatVersion,
         ByteBufAllocator allocator,

@@ -2,6 +2,7 @@ package io.flotilla.log;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
@@ -29,6 +30,13 @@ public final class Tasks {
         while (!backgroundTasks.isEmpty()) {
             backgroundTasks.remove().run();
         }
+    }
+
+    /** Takes what the background has to do, so that the test decides when it runs. */
+    public List<Runnable> takeBackground() {
+        List<Runnable> taken = List.copyOf(backgroundTasks);
+        backgroundTasks.clear();
+        return taken;
     }
 
     /** Runs what the loop has to do, but not what it asks of the background. */

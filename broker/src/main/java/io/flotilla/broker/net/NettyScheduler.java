@@ -4,6 +4,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Processors;
 import io.flotilla.broker.env.Scheduler;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.log.read.ReadQueues;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -36,8 +37,8 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
     private static final long SHUTDOWN_SECONDS = 5;
     private static final long IDLE_SECONDS = 30;
 
-    /** A log directory runs four reads at a time, and its upkeep and removals. */
-    private static final int MAX_DISK_THREADS = 6;
+    /** A log directory's reads, and two threads for its upkeep and removals. */
+    private static final int DISK_THREADS = ReadQueues.THREADS + 2;
 
     private final NettyTransport transport;
     private final EventLoopGroup group;
@@ -145,7 +146,7 @@ public final class NettyScheduler implements Scheduler, AutoCloseable {
 
     @Override
     public Executor newDiskPool() {
-        ThreadPoolExecutor pool = newPool("flotilla-disk", Math.min(blockingThreads, MAX_DISK_THREADS));
+        ThreadPoolExecutor pool = newPool("flotilla-disk", DISK_THREADS);
         diskPools.add(pool);
         return pool;
     }

@@ -97,7 +97,8 @@ public final class LogDirectory {
         this.background = new BackgroundPace(nanoTime);
         this.redo = new DirectoryRedo(this.files, path, flusher, syncing);
         this.removals = new PacedRemovals(this.files, blocking);
-        this.open = new OpenLogs(this.files, flusher, blocking, allocator, rules, removals, identity::formatVersion);
+        this.open = new OpenLogs(
+                this.files, flusher, blocking, nanoTime, allocator, rules, removals, identity::formatVersion);
         this.space = new SpaceWatch(this.files, path, flusher);
         this.names = new DirectorySync(this.files, path);
         this.newNames = new NewLogNames(names, flusher);

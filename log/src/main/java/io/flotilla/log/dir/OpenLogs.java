@@ -4,7 +4,6 @@ import io.flotilla.log.LogRules;
 import io.flotilla.log.LogStore;
 import io.flotilla.log.PacedRemovals;
 import io.flotilla.log.PartitionLog;
-import io.flotilla.log.concurrent.LimitedExecutor;
 import io.flotilla.log.flush.Flusher;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.PatchedFiles;
@@ -25,6 +24,7 @@ import io.flotilla.log.model.PurgeMarks;
 import io.flotilla.log.model.RecoveryReport;
 import io.flotilla.log.model.Remains;
 import io.flotilla.log.model.RepairResult;
+import io.flotilla.log.read.ReadQueues;
 import io.flotilla.log.read.TailCache;
 import io.flotilla.log.recovery.Recovery;
 import io.flotilla.log.segment.LogFiles;
@@ -55,15 +55,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The logs of a directory that are open, and how they are opened. Thread-safe; opening blocks. */
 final class OpenLogs {
     private static final Logger LOG = LoggerFactory.getLogger(OpenLogs.class);
-
-    /** Reads from files at a time; the directory's other threads stay free for its upkeep. */
-    private static final int CONCURRENT_READS = 4;
 
     /** A file that is written to find out whether that can be done. */
     private static final String TRIAL = ".trial";
@@ -74,7 +72,8 @@ final class OpenLogs {
 
     private final Flusher flusher;
     private final Executor blocking;
-    private final Executor reads;
+    private final ReadQueues reads;
+    private final LongSupplier nanoTime;
     private volatile long recheckMs;
     private final ByteBufAllocator allocator;
     private final LogRules rules;
@@ -100,6 +99,7 @@ final class OpenLogs {
             FileSystem files,
             Flusher flusher,
             Executor blocking,
+            LongSupplier nanoTime,
             ByteBufAllocator allocator,
             LogRules rules,
             PacedRemovals removals,
@@ -108,7 +108,8 @@ final class OpenLogs {
         this.patched = new PatchedFiles(files);
         this.flusher = flusher;
         this.blocking = blocking;
-        this.reads = new LimitedExecutor(blocking, CONCURRENT_READS);
+        this.reads = new ReadQueues(blocking);
+        this.nanoTime = nanoTime;
         this.allocator = allocator;
         this.rules = rules;
         this.removals = removals;
@@ -383,6 +384,7 @@ final class OpenLogs {
                 segments,
                 blocking,
                 reads,
+                nanoTime,
                 () -> recheckMs,
                 formatVersion,
                 allocator,
