@@ -1,8 +1,10 @@
 package io.flotilla.broker.coordinator;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.log.concurrent.LimitedExecutor;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -11,12 +13,17 @@ final class LoopTimers implements Timers {
     private final EventLoop loop;
     private final Consumer<Supplier<? extends Outcome<?>>> runner;
     private final Map<Object, Entry> entries = new LinkedHashMap<>();
+
+    /** Runs due timers one per task. Thousands may fall due together, and Raft's tasks must not wait behind them all. */
+    private final Executor oneByOne;
+
     private boolean ended;
 
     /** @param runner runs a command whose time has come */
     LoopTimers(EventLoop loop, Consumer<Supplier<? extends Outcome<?>>> runner) {
         this.loop = loop;
         this.runner = runner;
+        this.oneByOne = new LimitedExecutor(loop, 1);
     }
 
     @Override
@@ -24,7 +31,7 @@ final class LoopTimers implements Timers {
         cancel(key);
         Entry entry = new Entry(command);
         entries.put(key, entry);
-        entry.timer = loop.schedule(() -> fire(key, entry), delayMs);
+        entry.timer = loop.schedule(() -> oneByOne.execute(() -> fire(key, entry)), delayMs);
     }
 
     @Override

@@ -19,11 +19,13 @@ import java.util.function.IntSupplier;
 
 /**
  * Walks all groups to forget what is no longer wanted: expired offsets, offsets of deleted topics, and groups that have
- * neither members nor offsets. A walk takes several turns of the loop, each as long as one batch has room.
+ * neither members nor offsets. A walk takes several turns of the loop, each bounded by the groups and
+ * offsets that it examines, and by the size of one batch.
  */
 final class Retention {
     private static final String CHECK = "retention";
     private static final int GROUPS_PER_TURN = 1_000;
+    private static final int OFFSETS_PER_TURN = 10_000;
 
     private final Map<String, Group> groups;
     private final GroupIds ids;
@@ -64,7 +66,12 @@ final class Retention {
     void forgetTopics(Map<String, UUID> topics) {
         walk(group -> {
             List<MachineRecord> records = new ArrayList<>();
-            topics.forEach((name, id) -> records.addAll(offsets.forgetTopic(group, name, id)));
+            // By the group's topics, so that a turn's cost does not grow with the number of deleted ones.
+            for (String name : group.offsets.topics().keySet()) {
+                if (topics.containsKey(name)) {
+                    records.addAll(offsets.forgetTopic(group, name, topics.get(name)));
+                }
+            }
             return records;
         });
     }
@@ -101,7 +108,8 @@ final class Retention {
     private List<MachineRecord> turn(Deque<String> left, Function<Group, List<MachineRecord>> forgotten) {
         List<MachineRecord> records = new ArrayList<>();
         long room = maxBatchBytes.getAsInt() - Rebalances.BATCH_OVERHEAD_BYTES;
-        for (int i = 0; i < GROUPS_PER_TURN && !left.isEmpty(); i++) {
+        int examined = 0;
+        for (int i = 0; i < GROUPS_PER_TURN && examined < OFFSETS_PER_TURN && !left.isEmpty(); i++) {
             Group group = groups.get(left.peek());
             if (group == null && ids.typeOf(left.peek()) != null) {
                 group = new Group(left.peek()); // It has no offsets.
@@ -116,6 +124,7 @@ final class Retention {
                 }
                 records.add(record);
             }
+            examined += group == null ? 0 : group.offsets.size();
             left.poll();
         }
         return records;

@@ -15,12 +15,15 @@ import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.TransactionOutcomesRequest;
 import io.flotilla.wire.message.TransactionOutcomesResponse;
 import io.flotilla.wire.record.Record;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -37,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransactionMachine implements CoordinatorMachine {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionMachine.class);
-    private static final int MAX_EXPIRED_PER_TURN = 1_000;
+    private static final int IDS_PER_TURN = 1_000;
 
     private final int partition;
     private final Timers timers;
@@ -336,18 +339,26 @@ public final class TransactionMachine implements CoordinatorMachine {
     }
 
     private void scheduleExpiration(long delayMs) {
-        timers.schedule("expiration", delayMs, () -> {
-            long limit = now() - services.settings().idExpirationMs().getAsLong();
-            List<MachineRecord> tombstones = transactions.entrySet().stream()
-                    .filter(entry -> !entry.getValue().state().isInProgress()
-                            && entry.getValue().updatedMs() <= limit)
-                    .limit(MAX_EXPIRED_PER_TURN)
-                    .map(entry -> TransactionRecords.tombstone(entry.getKey()))
-                    .toList();
-            boolean more = tombstones.size() == MAX_EXPIRED_PER_TURN;
-            scheduleExpiration(more ? 1 : services.settings().expirationCheckIntervalMs());
-            return Outcome.ofMany(tombstones, null);
-        });
+        timers.schedule("expiration", delayMs, () -> expire(new ArrayDeque<>(transactions.keySet())));
+    }
+
+    /** Examines some of the ids, and leaves the rest to the next turn. */
+    private Outcome<?> expire(Queue<String> ids) {
+        long limit = now() - services.settings().idExpirationMs().getAsLong();
+        List<MachineRecord> tombstones = new ArrayList<>();
+        for (int i = 0; i < IDS_PER_TURN && !ids.isEmpty(); i++) {
+            String id = ids.remove();
+            Transaction transaction = transactions.get(id);
+            if (transaction != null && !transaction.state().isInProgress() && transaction.updatedMs() <= limit) {
+                tombstones.add(TransactionRecords.tombstone(id));
+            }
+        }
+        if (ids.isEmpty()) {
+            scheduleExpiration(services.settings().expirationCheckIntervalMs());
+        } else {
+            timers.schedule("expiration", 1, () -> expire(ids));
+        }
+        return Outcome.ofMany(tombstones, null);
     }
 
     /** Records a decision. The caller gets its next epoch, unless it is {@code waiting} for the completion. */

@@ -297,6 +297,27 @@ class OffsetsTest {
     }
 
     @Test
+    void aCheckOfLargeGroupsTakesSeveralTurnsThoughNothingExpires() {
+        long turnsWithoutGroups = turnsOfACheck();
+        bed.partition.maxBatchBytes = 1 << 20;
+        List<OffsetToCommit> offsets =
+                IntStream.range(0, 5_000).mapToObj(i -> offset("t", i, 1, "")).toList();
+        for (String group : List.of("a", "b", "c")) {
+            assertThat(bed.commit(new CommitCommand(group, new MemberIdentity("", null), -1, -1, false, offsets)))
+                    .containsOnly(ErrorCode.NONE);
+        }
+
+        assertThat(turnsOfACheck()).isEqualTo(turnsWithoutGroups + 1);
+        assertThat(bed.ask(GroupMachine::list)).hasSize(3);
+    }
+
+    private long turnsOfACheck() {
+        long before = bed.loop.timersFired();
+        bed.loop.advance(CHECK_MS);
+        return bed.loop.timersFired() - before;
+    }
+
+    @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void whatFitsNoBatchIsForgottenOnceTheTopicTakesLargerOnes() {
         commitAlone(offset("t", 0, 1, ""));

@@ -10,6 +10,7 @@ import static io.flotilla.wire.frame.ErrorCode.TRANSACTION_ABORTABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.TestMemory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.TransactionMarker;
@@ -315,5 +316,29 @@ class TransactionMachineTest extends CoordinatorFixture {
         assertThat(heap.usedBytes()).isEqualTo(used);
         loop.advance(2L * EXPIRATION_MS);
         assertThat(heap.usedBytes()).isZero();
+    }
+
+    @Test
+    void manyIdsExpireOverSeveralTurnsAndOneThatReturnsMeanwhileStays() {
+        for (int i = 0; i < 1_500; i++) {
+            String id = "idle-" + i;
+            ask(machine -> machine.initProducer(id, TIMEOUT_MS, ProducerEpoch.NONE));
+        }
+        init(ProducerEpoch.NONE);
+
+        loop.advance(EXPIRATION_MS - 1);
+        for (int ms = 0; ms < EXPIRATION_MS && isKnown("idle-0"); ms++) {
+            loop.advance(1);
+        }
+        assertThat(isKnown("idle-1499")).isTrue();
+        init(ProducerEpoch.NONE);
+        loop.advance(1);
+
+        assertThat(isKnown("idle-1499")).isFalse();
+        assertThat(isKnown(ID)).isTrue();
+    }
+
+    private boolean isKnown(String id) {
+        return ask(machine -> Outcome.read(machine.find(id) != null));
     }
 }
