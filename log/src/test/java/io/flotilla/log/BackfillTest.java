@@ -109,15 +109,15 @@ class BackfillTest {
 
     @Test
     void coldConsumersTakeTurns() {
-        IntStream.range(0, 8).forEach(reader -> consumeFromTheDisk(4 * reader));
+        IntStream.range(0, 8).forEach(reader -> consumeFromTheDisk(4L * reader));
         disk.cold = true;
         List<Integer> turns = new ArrayList<>();
 
         for (int i = 0; i < 8; i++) {
             int reader = i;
-            var unused = consume(4 * reader + 1)
+            var unused = consume(4L * reader + 1)
                     .thenRun(() -> turns.add(reader))
-                    .thenCompose(first -> consume(4 * reader + 2))
+                    .thenCompose(first -> consume(4L * reader + 2))
                     .thenRun(() -> turns.add(reader));
         }
         fixture.tasks.runAll();

@@ -15,7 +15,7 @@ class LoopTimersTest {
     private static final int TIMERS = 1_000;
 
     private final TestLoop loop = new TestLoop();
-    private final LoopTimers timers = new LoopTimers(new AllDue(), Supplier::get);
+    private final LoopTimers timers = new LoopTimers(new AllDue(), this::run);
     private final List<Integer> fired = new ArrayList<>();
 
     /** Queues every timer at once, as Netty's loop does with all that are due. */
@@ -37,9 +37,13 @@ class LoopTimersTest {
         }
     }
 
+    private void run(Supplier<? extends Outcome<?>> command) {
+        fired.add((Integer) command.get().response());
+    }
+
     @BeforeEach
     void schedule() {
-        IntStream.range(0, TIMERS).forEach(key -> timers.schedule(key, 0, () -> Outcome.read(fired.add(key))));
+        IntStream.range(0, TIMERS).forEach(key -> timers.schedule(key, 0, () -> Outcome.read(key)));
     }
 
     @Test
