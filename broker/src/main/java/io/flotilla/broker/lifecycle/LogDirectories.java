@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class LogDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
     /** The log of the cluster metadata. */
-    static final LogId METADATA = new LogId("__cluster_metadata", PartitionId.METADATA.topicId(), 0);
+    static final LogId METADATA = LogId.METADATA;
 
     /**
      * What a replica is taken to need although it does not use it yet, in bytes, for as long: most replicas begin empty, and

@@ -54,7 +54,12 @@ public final class PartitionMetadata {
     public static PartitionMetadata read(FileSystem files, Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         try {
-            return parse(SmallFiles.readText(files, file));
+            PartitionMetadata found = parse(SmallFiles.readText(files, file));
+            // Older releases wrote this log's file without a CRC.
+            if (directory.endsWith(LogId.METADATA.directoryName()) && !found.id.equals(LogId.METADATA)) {
+                throw new IllegalArgumentException("it names " + found.id + " instead of the cluster metadata");
+            }
+            return found;
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }
@@ -103,12 +108,12 @@ public final class PartitionMetadata {
     /** The bytes of the file. */
     public ByteBuffer content() {
         String text = "version: 0\ntopic_id: " + Ids.format(id.topicId()) + "\ntopic: " + id.topic() + "\n";
+        // The optional lines precede a required one, so that a truncated file cannot pass for one without them.
         if (configuration != null) {
-            // Before a required line, so that a truncated file cannot pass for one without a configuration.
             text += CONFIGURATION + ": " + HexFormat.of().formatHex(configuration) + "\n" + CONFIGURATION_CRC + ": "
-                    + checksum(configuration) + "\n" + ID_CRC + ": " + checksum(id) + "\n";
+                    + checksum(configuration) + "\n";
         }
-        text += "partition: " + id.partition() + "\n";
+        text += ID_CRC + ": " + checksum(id) + "\npartition: " + id.partition() + "\n";
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 

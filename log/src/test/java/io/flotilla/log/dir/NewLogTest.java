@@ -63,7 +63,7 @@ class NewLogTest {
         assertThat(fixture.disk.exists(SegmentFiles.snapshot(fixture.path(), 0)))
                 .isTrue();
         assertThat(SmallFiles.readText(fixture.disk, fixture.path().resolve(PartitionMetadata.FILE)))
-                .isEqualTo("version: 0\ntopic_id: AAAAAAAAAAcAAAAAAAAACA\ntopic: topic\npartition: 0\n");
+                .matches("version: 0\ntopic_id: AAAAAAAAAAcAAAAAAAAACA\ntopic: topic\nid_crc: \\w{8}\npartition: 0\n");
     }
 
     @ParameterizedTest
