@@ -16,6 +16,7 @@ request
     directory  uuid
     run        int64
     count      int64
+  addresses    []string tag 5 # with stamps: the caller's advertised listeners, as host:port. Empty up to release 0.5.0
   foundingId   string? = null tag 40   # see ClusterIdRecord; compared only if both brokers have one
 
 response

@@ -6,6 +6,7 @@ import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.TlsContext;
 import io.flotilla.log.counter.DirectoryStamp;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
@@ -53,6 +54,12 @@ record PeerDialer(
         return identity.stamps().published().stream()
                 .map(stamp -> new PeerHelloRequest.Stamp(stamp.directory(), stamp.run(), stamp.count()))
                 .toList();
+    }
+
+    /** Adds this broker's stamps to a handshake, and the addresses by which the other broker tells it from a copy. */
+    void addStamps(PeerHelloRequest.Builder hello) {
+        hello.stamps(stamps())
+                .addresses(identity.addresses().stream().map(HostPort::toString).toList());
     }
 
     /** The next handshake of a connection. */

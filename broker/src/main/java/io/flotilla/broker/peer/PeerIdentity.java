@@ -1,7 +1,9 @@
 package io.flotilla.broker.peer;
 
 import io.flotilla.broker.clock.ClusterClock;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ClusterIdentity;
+import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -10,6 +12,7 @@ import java.util.function.Supplier;
  *
  * @param nodeId unique in the cluster
  * @param incarnation another one for each start of the process
+ * @param addresses its advertised listeners
  * @param cluster as far as it is known; asked at every greeting, from any thread
  * @param highestFormat the highest format version that this broker reads
  * @param clusterFormat the cluster's format version as far as this broker knows it; called from any thread
@@ -19,6 +22,7 @@ import java.util.function.Supplier;
 public record PeerIdentity(
         int nodeId,
         long incarnation,
+        List<HostPort> addresses,
         Supplier<ClusterIdentity> cluster,
         int highestFormat,
         IntSupplier clusterFormat,

@@ -18,9 +18,9 @@ import io.flotilla.wire.message.PeerHelloResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +61,9 @@ final class PeerLink implements ConnectionHandler {
 
     /** Runs before the link carries calls. */
     private final Runnable closeRelay;
+
+    /** Gets the incarnation of each process that answers at the address. */
+    private final LongConsumer reached;
     /** In bytes. It may be one record, as large as clients may send, behind which others and heartbeats are to go on. */
     private final AtomicInteger largestFrame = new AtomicInteger();
 
@@ -97,7 +100,9 @@ final class PeerLink implements ConnectionHandler {
             InetSocketAddress address,
             Environment environment,
             Peers.Listener listener,
-            Runnable closeRelay) {
+            Runnable closeRelay,
+            LongConsumer reached) {
+        this.reached = reached;
         this.closeRelay = closeRelay;
         this.identity = identity;
         this.dialer = new PeerDialer(identity, security, nodeId, address, environment);
@@ -281,10 +286,11 @@ final class PeerLink implements ConnectionHandler {
     private void greet() {
         Connection greeted = connection;
         long askedNanos = identity.clock().nanoTime();
-        PeerHelloRequest hello = dialer.hello(login)
-                .stamps(lanes == null ? List.of() : dialer.stamps())
-                .build();
-        calls.<PeerHelloResponse>start(() -> greeted, ApiKey.PEER_HELLO, (short) 0, hello, PeerReception.SILENCE_MS)
+        PeerHelloRequest.Builder hello = dialer.hello(login);
+        if (lanes != null) {
+            dialer.addStamps(hello);
+        }
+        calls.<PeerHelloResponse>start(() -> greeted, ApiKey.PEER_HELLO, (short) 0, hello.build(), PeerReception.SILENCE_MS)
                 .whenComplete((answer, failure) -> {
                     if (connection == greeted && !laneBroke && !stopped) {
                         greetingEnded(answer, failure, askedNanos);
@@ -323,6 +329,7 @@ final class PeerLink implements ConnectionHandler {
             timer = loop.schedule(this::greet, GREETING_MS);
             if (lanes == null) {
                 incarnation = answer.incarnation();
+                reached.accept(incarnation);
                 lanes = new PeerLanes(dialer, loop, connection, this::established, this::laneEnded);
                 lanes.open(answer);
             }

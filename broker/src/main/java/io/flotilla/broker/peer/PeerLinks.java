@@ -7,10 +7,12 @@ import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -47,7 +49,7 @@ public final class PeerLinks implements Peers {
         this.environment = environment;
         this.metrics = metrics;
         this.logThrottle = new LogThrottle(environment.clock());
-        this.reception = new PeerReception(identity, environment.clock(), this::greeted);
+        this.reception = new PeerReception(identity, environment.clock(), this::greeted, this::dialedAddress);
         this.relays = new PeerRelays(identity.nodeId(), this, reception);
         this.home = environment.scheduler().loop(0);
         metrics.peersConnected.follow(
@@ -203,7 +205,8 @@ public final class PeerLinks implements Peers {
                                     address,
                                     environment,
                                     listener,
-                                    () -> relays.close(nodeId)));
+                                    () -> relays.close(nodeId),
+ incarnation -> reception.reached(nodeId, incarnation)));
         });
         links = after;
         before.forEach((nodeId, link) -> {
@@ -216,6 +219,11 @@ public final class PeerLinks implements Peers {
                 link.start();
             }
         });
+    }
+
+    private Optional<HostPort> dialedAddress(int nodeId) {
+        return Optional.ofNullable(links.get(nodeId))
+                .map(link -> new HostPort(link.address().getHostString(), link.address().getPort()));
     }
 
     private void greeted(int nodeId, long incarnation) {

@@ -5,11 +5,13 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ClusterIdentity;
 import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,10 +21,14 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 
 /**
  * Decides which brokers may link to this one, and knows which have. A node id belongs to the process that greeted with it
- * first, until that is silent for {@link #SILENCE_MS} or its connection ends. Thread-safe.
+ * first, until that is silent for {@link #SILENCE_MS} or its connection ends.
+ *
+ * <p>A copy of a broker, as for staging, calls with the same node id and directory ids. Only the address tells them apart. So the process
+ * that answers at a broker's address takes the node id from any other, and a copy's stamps are never stored. Thread-safe.
  */
 final class PeerReception {
     /** A broker not heard from for so long is not alive; greetings come three times as often. */
@@ -37,6 +43,11 @@ final class PeerReception {
     private final Clock clock;
     private final Greeted greeted;
     private final ForeignCallers foreign;
+    private final IntFunction<Optional<HostPort>> dialedAddress;
+
+    /** By node id, the incarnation that last answered at the broker's address. */
+    private final ConcurrentMap<Integer, Long> reached = new ConcurrentHashMap<>();
+
     /** The last that was accepted with each node id, also when it has left. */
     private final ConcurrentMap<Integer, Guest> guests = new ConcurrentHashMap<>();
 
@@ -49,7 +60,9 @@ final class PeerReception {
     private volatile String callersCluster;
     private volatile boolean closed;
 
-    PeerReception(PeerIdentity identity, Clock clock, Greeted greeted) {
+    /** @param dialedAddress where this broker dials a node id */
+    PeerReception(PeerIdentity identity, Clock clock, Greeted greeted, IntFunction<Optional<HostPort>> dialedAddress) {
+        this.dialedAddress = dialedAddress;
         this.identity = identity;
         this.clock = clock;
         this.greeted = greeted;
@@ -77,6 +90,9 @@ final class PeerReception {
         private final Queue<Connection> lanes = new ConcurrentLinkedQueue<>();
         private volatile long heardNanos;
         private volatile boolean gone;
+
+        /** Its newest stamps, while it may be a copy. Guarded by the guest. */
+        private List<DirectoryStamp> unconfirmed = List.of();
 
         Guest(int nodeId, long incarnation, long session, Connection connection, long heardNanos) {
             this.nodeId = nodeId;
@@ -109,7 +125,8 @@ final class PeerReception {
         Guest before = guests.get(hello.nodeId());
         Guest guest = guests.compute(hello.nodeId(), (nodeId, known) -> {
             boolean same = known != null && known.incarnation == hello.incarnation();
-            if (same && known.connection == connection || known != null && !same && alive(known, now)) {
+            boolean isTaken = known != null && !same && alive(known, now) && !isReached(nodeId, hello.incarnation());
+            if (same && known.connection == connection || isTaken) {
                 return known;
             }
             return new Guest(nodeId, hello.incarnation(), sessions.incrementAndGet(), connection, now);
@@ -127,12 +144,49 @@ final class PeerReception {
         if (hello.clusterId() != null && identity.cluster().get().id() == null) {
             callersCluster = hello.clusterId();
         }
-        List<DirectoryStamp> stamps = hello.stamps().stream()
-                .map(stamp -> new DirectoryStamp(stamp.directory(), stamp.run(), stamp.count()))
-                .toList();
-        identity.stamps().remember(guest.nodeId, stamps);
+        takeStamps(guest, hello);
         greeted.greeted(guest.nodeId, guest.incarnation);
         return new Accepted(guest);
+    }
+
+    private void takeStamps(Guest guest, PeerHelloRequest hello) {
+        synchronized (guest) {
+            guest.unconfirmed = hello.stamps().stream()
+                    .map(stamp -> new DirectoryStamp(stamp.directory(), stamp.run(), stamp.count()))
+                    .toList();
+            if (isReached(guest.nodeId, guest.incarnation) || advertisesDialedAddress(hello)) {
+                confirmStamps(guest);
+            }
+        }
+    }
+
+    /** Keeps rollbacks detectable while a link works in one direction only. Older releases name no address, and get the benefit of the doubt. */
+    private boolean advertisesDialedAddress(PeerHelloRequest hello) {
+        return hello.addresses().isEmpty()
+                || dialedAddress
+                        .apply(hello.nodeId())
+                        .filter(address -> hello.addresses().contains(address.toString()))
+                        .isPresent();
+    }
+
+    /** This broker has dialed another, and a process with this incarnation has answered. */
+    void reached(int nodeId, long incarnation) {
+        reached.put(nodeId, incarnation);
+        Guest guest = guests.get(nodeId);
+        if (guest != null && guest.incarnation == incarnation) {
+            confirmStamps(guest);
+        }
+    }
+
+    private boolean isReached(int nodeId, long incarnation) {
+        return Objects.equals(reached.get(nodeId), incarnation);
+    }
+
+    private void confirmStamps(Guest guest) {
+        synchronized (guest) {
+            identity.stamps().remember(guest.nodeId, guest.unconfirmed);
+            guest.unconfirmed = List.of();
+        }
     }
 
     /** Decides on a lane, which shares the fate of its link. An accepted one must end with {@link #laneClosed}. */

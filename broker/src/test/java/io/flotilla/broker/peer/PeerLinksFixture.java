@@ -82,6 +82,7 @@ abstract class PeerLinksFixture {
             PeerIdentity identity = new PeerIdentity(
                     nodeId,
                     incarnation,
+                    List.of(),
                     () -> new ClusterIdentity(clusterId, null),
                     highestFormat,
                     () -> clusterFormat,

@@ -66,6 +66,7 @@ class PeerLinksOverSocketsTest {
                     new PeerIdentity(
                             nodeId,
                             nodeId * 11L,
+ List.of(),
                             () -> new ClusterIdentity(null, null),
                             1,
                             () -> 1,
