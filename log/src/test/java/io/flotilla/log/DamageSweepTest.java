@@ -65,7 +65,7 @@ class DamageSweepTest {
         "AMBIGUOUS_TAIL,       PADDED,        MID_SEGMENT, false, POWER_LOST, .log,               GARBLED_SECTOR",
         "AMBIGUOUS_TAIL,       PLAIN,         AT_SNAPSHOT, false, POWER_LOST, .log,               ZEROED_END",
         "AMBIGUOUS_REDO_FRAME, PLAIN,         MID_SEGMENT, true,  POWER_LOST, .journal,           FLIPPED_BIT",
-        "LOST_WRITE_CACHE,     WRITE_CACHING, MID_SEGMENT, false, POWER_LOST, .last-stop,         DELETED",
+        "LOST_WRITE_CACHE,     WRITE_CACHING, MID_SEGMENT, false, POWER_LOST, last-stop,          DELETED",
         "SHORT_LOG,            PLAIN,         MID_SEGMENT, false, CLEAN,      .log,               TRUNCATED",
         "SHORT_LOG,            PLAIN,         BEFORE_ROLL, true,  KILLED,     .log,               DELETED",
         "CORRUPT_TAIL,         PLAIN,         MID_SEGMENT, false, KILLED,     .log,               FLIPPED_BIT",

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Small appends are durable once the redo journal is synced, whatever becomes of the segments that were not. */
 class RedoTest {
     private final LogFixture fixture = new LogFixture();
-    private static final Path LAST_STOP = LogFixture.ROOT.resolve(".last-stop");
+    private static final Path LAST_STOP = LogFixture.ROOT.resolve("last-stop");
 
     private final List<Path> synced = new ArrayList<>();
 

@@ -61,7 +61,7 @@ class RestoredVolumeTest {
 
         restore(2, snapshot);
         for (int id : List.of(2, 3)) {
-            cluster.broker(id).disk().files().delete(Path.of("/data", DirectoryCounter.FILE));
+            cluster.broker(id).disk().files().delete(Path.of("/data", "counter"));
         }
         start(2, 3);
         assertThat(write("t")).as("an acknowledged offset is reused").isLessThanOrEqualTo(end);

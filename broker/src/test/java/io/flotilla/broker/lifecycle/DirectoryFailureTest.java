@@ -161,7 +161,7 @@ class DirectoryFailureTest {
     /** A directory fails after its broker has registered with it, and before its replicas are opened. */
     private void failRegistration(int broker, String directory) {
         cluster.broker(broker).files.setFaults((operation, path) -> {
-            if (path.equals(Path.of(directory, ".registered"))) {
+            if (path.equals(Path.of(directory, "registered"))) {
                 throw new IOException("broken");
             }
         });
@@ -368,7 +368,7 @@ class DirectoryFailureTest {
     @Test
     void aDirectoryIsNotGivenUpBecauseTooManyFilesAreOpen() {
         cluster.broker(VICTIM).files.setFaults((operation, path) -> {
-            if (path.equals(Path.of("/data", ".registered"))) {
+            if (path.equals(Path.of("/data", "registered"))) {
                 throw new TooManyOpenFilesException(path, null);
             }
         });

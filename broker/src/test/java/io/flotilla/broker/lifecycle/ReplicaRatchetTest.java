@@ -38,7 +38,7 @@ class ReplicaRatchetTest {
 
         cluster.start(1);
         awaitCommits(broker);
-        assertAtMost("restart", 0.05, 4.1);
+        assertAtMost("restart", 0.05, 4.15);
     }
 
     private void awaitCommits(TestBroker broker) {

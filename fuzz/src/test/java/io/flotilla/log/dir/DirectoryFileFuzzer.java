@@ -13,6 +13,7 @@ import io.flotilla.log.meta.JournalContent;
 import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.log.meta.StateFile;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.segment.LogFiles;
 import io.flotilla.log.segment.LogFlag;
@@ -51,7 +52,7 @@ public final class DirectoryFileFuzzer {
                 ByteBuffer.allocate(49).putLong(1).putInt(1).put(32, (byte) 2).array();
         return List.of(
                 Arrays.copyOfRange(
-                        SmallFiles.read(files, DIRECTORY.resolve(DirectoryCounter.FILE)), Integer.BYTES, 100),
+                        SmallFiles.read(files, StateFile.COUNTER.visible(DIRECTORY)), Integer.BYTES, 100),
                 SmallFiles.read(files, DIRECTORY.resolve(MetaProperties.FILE)),
                 new PartitionMetadata(LOG, new byte[] {1}).content().array(),
                 "t-0 none\n".getBytes(UTF_8),
@@ -70,7 +71,7 @@ public final class DirectoryFileFuzzer {
 
     private static void checkCounter(FileSystem files, byte[] slot) throws IOException {
         ByteBuffer slots = ByteBuffer.allocate(2 * SLOT_BYTES).putInt(crc(slot)).put(slot);
-        SmallFiles.write(files, DIRECTORY.resolve(DirectoryCounter.FILE), slots.clear());
+        SmallFiles.write(files, StateFile.COUNTER.visible(DIRECTORY), slots.clear());
         DirectoryCounter counter = new DirectoryCounter(files, DIRECTORY, () -> ID);
         counter.advance(1, 2);
         counter.save();

@@ -80,7 +80,7 @@ final class VolumeSnapshotTest {
 
     /** Writes records until a broker has saved its counter four more times. */
     private void writeUntilSnapshotIsOld(int id) throws Exception {
-        Path counter = cluster.data(id).resolve(".counter");
+        Path counter = cluster.data(id).resolve("counter");
         Await.until("a counter", () -> Files.exists(counter));
         for (int i = 0; i < 4; i++) {
             byte[] before = Files.readAllBytes(counter);

@@ -1,6 +1,7 @@
 package io.flotilla.log.counter;
 
 import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.meta.StateFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,19 +19,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Changes stay in memory until {@link #save}. Only the methods that throw {@link IOException} block.
  */
 public final class DirectoryCounter {
-    /** The file's name in the log directory. */
-    public static final String FILE = ".counter";
-
     /** As {@link #lostUntil}: the broker has yet to handle the rollback. */
     private static final long UNHANDLED = Long.MAX_VALUE;
 
     private final Supplier<UUID> directoryId;
     private final AtomicReference<CounterState> latest;
 
-    /** Guards {@link #file}, {@link #closed} and changes of {@link #stored}. */
+    /** Guards {@link #copies}, {@link #closed} and changes of {@link #stored}. */
     private final Lock writing;
 
-    private final CounterFile file;
+    private final List<CounterFile> copies;
     private boolean closed;
     private volatile CounterState stored;
 
@@ -41,8 +39,10 @@ public final class DirectoryCounter {
     public DirectoryCounter(FileSystem files, Path directory, Supplier<UUID> directoryId) throws IOException {
         this.directoryId = directoryId;
         this.writing = files.newLock();
-        this.file = new CounterFile(files, directory.resolve(FILE));
-        this.stored = file.read();
+        this.copies = StateFile.COUNTER.copies(directory).stream()
+                .map(copy -> new CounterFile(files, copy))
+                .toList();
+        this.stored = new CounterFile(files, StateFile.COUNTER.source(files, directory)).read();
         this.latest = new AtomicReference<>(stored);
     }
 
@@ -129,7 +129,9 @@ public final class DirectoryCounter {
         try {
             if (!closed && hasChanges()) {
                 CounterState state = current();
-                file.write(state);
+                for (CounterFile copy : copies) {
+                    copy.write(state);
+                }
                 stored = state;
                 written = true;
             }

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * meta.properties       whose directory this is
- * .lock                 held while it is open       .last-stop  how it was closed, once it is
- * .registered           since when it has been its broker's       .moves  replicas that are to move between directories
- * .counter              shows a rollback of this directory, or of a peer's
+ * .lock                 held while it is open       last-stop  how it was closed, once it is
+ * registered            since when it has been its broker's       moves  replicas that are to move between directories
+ * counter               shows a rollback of this directory, or of a peer's
  * .ballast              space to release when the disk is full
  * hard-state.journal    term and vote of every group
  * redo-0.journal, redo-1.journal  small appends that their segments have not been synced for
@@ -152,6 +152,7 @@ public final class LogDirectory {
     private void recover(MetaProperties expected) throws IOException {
         boolean used = identity.check(expected);
         space.open();
+        new HiddenCopies(files, path).reconcile(used);
         counter = new DirectoryCounter(files, path, () -> identity.get().directoryId());
         stop = new StopNote(files, path);
         inventory = new LogInventory(files, path, removals);

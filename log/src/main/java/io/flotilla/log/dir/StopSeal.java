@@ -4,6 +4,7 @@ import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.meta.HardStateJournal;
+import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.segment.SegmentFiles;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * What a clean stop records about the files whose ends nothing else vouches for: the vote journal's CRC, and the end of each log that has
  * entries beyond its commit mark. Without it, a file that lost whole frames or batches would look intact. Blocking.
  *
- * <p>The text has one line of {@code NAME VALUE} each, after a line with their CRC.
+ * <p>The text has one line of {@code NAME VALUE} each, after a line with their CRC. {@link LastStop#MARK} is the last line.
  */
 @NullMarked
 final class StopSeal {
@@ -47,13 +48,18 @@ final class StopSeal {
         for (LogId log : logs) {
             lines.append(log.directoryName() + " " + end(files, directory, log) + "\n");
         }
-        return withChecksum(lines.toString());
+        return withChecksum(lines + LastStop.MARK + "\n");
     }
 
     /** Whether the vote journal, which must exist, differs from the sealed one. */
     boolean contradictsVotes() throws IOException {
         String sealed = values.get(HardStateJournal.FILE);
         return sealed != null && !sealed.equals(votes(files, directory));
+    }
+
+    /** Whether the vote journal, which must exist, is the sealed one. */
+    boolean confirmsVotes() throws IOException {
+        return votes(files, directory).equals(values.get(HardStateJournal.FILE));
     }
 
     /** Whether a log ends elsewhere than it did at the stop. */
@@ -79,7 +85,7 @@ final class StopSeal {
         }
     }
 
-    private static String withChecksum(String lines) {
+    static String withChecksum(String lines) {
         return checksum(lines.getBytes(StandardCharsets.UTF_8)) + "\n" + lines;
     }
 

@@ -26,8 +26,10 @@ public enum LastStop {
     /** A write or sync failed: pages can be read that are not on the disk (Rebello et al., ATC 2020), or were lost. */
     DISK_FAILED;
 
-    private static final String FILE = ".last-stop";
-    private static final String RUNNING = "RUNNING";
+    /** Every text of a release that writes both names of a {@link StateFile} has this mark, in a place that older releases ignore. */
+    public static final String MARK = "+visible";
+
+    private static final String RUNNING = "RUNNING" + MARK;
 
     /** Whether sectors that were not synced may be missing. */
     public boolean mayHaveLostSectors() {
@@ -38,7 +40,7 @@ public enum LastStop {
     public static LastStop read(FileSystem files, Path directory) throws IOException {
         String[] words;
         try {
-            words = SmallFiles.readText(files, directory.resolve(FILE)).split(" ");
+            words = text(files, directory).split(" ");
         } catch (NoSuchFileException e) {
             return POWER_LOST;
         }
@@ -53,23 +55,33 @@ public enum LastStop {
         return words[2].equals(POWER_LOST.name()) || words[2].equals(DISK_FAILED.name()) ? valueOf(words[2]) : KILLED;
     }
 
+    /** Whether the hidden file comes from a release that writes no visible one. */
+    public static boolean isHiddenOnly(FileSystem files, Path directory) throws IOException {
+        Path hidden = StateFile.LAST_STOP.hidden(directory);
+        return files.exists(hidden) && !SmallFiles.readText(files, hidden).contains(MARK);
+    }
+
+    private static String text(FileSystem files, Path directory) throws IOException {
+        return SmallFiles.readText(files, StateFile.LAST_STOP.source(files, directory));
+    }
+
     /**
      * Notes that a process has the directory open: durably, for "clean" must not come back.
      *
      * @param before what is still to be recovered from; {@link #KILLED} once nothing is
      */
     public static void running(FileSystem files, Path directory, LastStop before) throws IOException {
-        SmallFiles.replace(files, directory.resolve(FILE), RUNNING + " " + files.bootId() + " " + before);
+        StateFile.LAST_STOP.replace(files, directory, RUNNING + " " + files.bootId() + " " + before);
     }
 
-    /** Notes a good end, after everything else was synced. Older releases ignore the seal. */
+    /** Notes a good end, after everything else was synced. The seal must contain the {@link #MARK}. */
     public static void clean(FileSystem files, Path directory, String seal) throws IOException {
-        SmallFiles.replace(files, directory.resolve(FILE), CLEAN + " " + seal);
+        StateFile.LAST_STOP.replace(files, directory, CLEAN + " " + seal);
     }
 
     /** Returns the text that {@link #clean} stored, or an empty one if the file says something else by now. The file must exist. */
     public static String seal(FileSystem files, Path directory) throws IOException {
-        String[] words = SmallFiles.readText(files, directory.resolve(FILE)).split(" ", 2);
+        String[] words = text(files, directory).split(" ", 2);
         return words.length == 2 && words[0].equals(CLEAN.name()) ? words[1] : "";
     }
 
@@ -79,9 +91,11 @@ public enum LastStop {
      * process is killed, the file says one or the other.
      */
     public static void failed(FileSystem files, Path directory) throws IOException {
-        try (FileHandle handle = files.open(directory.resolve(FILE), FileSystem.Access.WRITE)) {
-            ByteBuffer word = ByteBuffer.wrap((DISK_FAILED + " ").getBytes(StandardCharsets.UTF_8));
-            handle.write(new ByteBuffer[] {word}, 1, 0);
+        for (Path copy : StateFile.LAST_STOP.copies(directory)) {
+            try (FileHandle handle = files.open(copy, FileSystem.Access.WRITE)) {
+                ByteBuffer words = ByteBuffer.wrap((DISK_FAILED + " " + MARK).getBytes(StandardCharsets.UTF_8));
+                handle.write(new ByteBuffer[] {words}, 1, 0);
+            }
         }
     }
 }

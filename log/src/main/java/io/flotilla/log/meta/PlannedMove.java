@@ -10,12 +10,11 @@ import java.util.stream.Collectors;
 
 /**
  * A replica that is to move to another log directory of its broker. Those that have not moved yet are remembered in the file
- * {@code .moves}, in the form of Kafka's checkpoint files: version, number of entries, and a line for each.
+ * {@code moves}, in the form of Kafka's checkpoint files: version, number of entries, and a line for each.
  *
  * @param directoryId where it is to go
  */
 public record PlannedMove(UUID topicId, int partition, UUID directoryId) {
-    private static final String FILE = ".moves";
     private static final String VERSION = "0";
     /** Version and number of entries. */
     private static final int HEADER_LINES = 2;
@@ -34,7 +33,7 @@ public record PlannedMove(UUID topicId, int partition, UUID directoryId) {
      * @throws IOException also when it is not understood
      */
     public static List<PlannedMove> read(FileSystem files, Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
+        Path file = StateFile.MOVES.source(files, directory);
         if (!files.exists(file)) {
             return List.of();
         }
@@ -65,6 +64,6 @@ public record PlannedMove(UUID topicId, int partition, UUID directoryId) {
                 .map(move ->
                         "%s %d %s\n".formatted(Ids.format(move.topicId), move.partition, Ids.format(move.directoryId)))
                 .collect(Collectors.joining());
-        SmallFiles.replace(files, directory.resolve(FILE), VERSION + "\n" + moves.size() + "\n" + lines);
+        StateFile.MOVES.replace(files, directory, VERSION + "\n" + moves.size() + "\n" + lines);
     }
 }

@@ -7,12 +7,10 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * Since when a log directory has belonged to its broker without a break, as far as it knows itself: the file {@code .registered}
+ * Since when a log directory has belonged to its broker without a break, as far as it knows itself: the file {@code registered}
  * with the decimal offset of the metadata record that says so. Cluster metadata says the same of a directory that was never away.
  */
 public final class Registration {
-    private static final String FILE = ".registered";
-
     private Registration() {}
 
     /**
@@ -21,7 +19,7 @@ public final class Registration {
      * @throws IOException also when it is not understood
      */
     public static OptionalLong read(FileSystem files, Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
+        Path file = StateFile.REGISTERED.source(files, directory);
         if (!files.exists(file)) {
             return OptionalLong.empty();
         }
@@ -35,6 +33,6 @@ public final class Registration {
 
     /** Writes the file durably. */
     public static void write(FileSystem files, Path directory, long offset) throws IOException {
-        SmallFiles.replace(files, directory.resolve(FILE), offset + "\n");
+        StateFile.REGISTERED.replace(files, directory, offset + "\n");
     }
 }

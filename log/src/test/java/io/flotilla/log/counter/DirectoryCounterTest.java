@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.meta.StateFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectoryCounterTest {
     private static final Path ROOT = Path.of("/");
-    private static final Path FILE = ROOT.resolve(DirectoryCounter.FILE);
+    private static final Path FILE = StateFile.COUNTER.visible(ROOT);
     private static final UUID ID = new UUID(1, 2);
 
     private final MemoryFileSystem disk = new MemoryFileSystem();
@@ -117,7 +118,7 @@ class DirectoryCounterTest {
     void aFullDiskStopsOnlyTheFirstWriteOfARun() throws IOException {
         restart();
         advance();
-        disk.setCapacity(SmallFiles.read(disk, FILE).length);
+        disk.setCapacity(2L * SmallFiles.read(disk, FILE).length);
         DirectoryStamp newest = advance();
 
         assertThat(restart().lacks(newest)).isFalse();

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PlannedMoveTest {
     private static final Path DIRECTORY = Path.of("/data");
-    private static final Path FILE = DIRECTORY.resolve(".moves");
+    private static final Path FILE = DIRECTORY.resolve("moves");
     private static final List<PlannedMove> MOVES = List.of(
             new PlannedMove(new UUID(1, 2), 0, new UUID(3, 4)), new PlannedMove(new UUID(-1, -2), 17, new UUID(5, 6)));
 

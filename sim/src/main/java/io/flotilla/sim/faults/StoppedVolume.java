@@ -123,7 +123,7 @@ final class StoppedVolume {
                 + (isOlder ? "an older version" : kind + " at byte " + position + " of " + size));
         broker.disk().restoreDamaged(damaged, isUnreadable);
         if (file.getNameCount() == 2
-                && (isUnreadable || file.endsWith(MetaProperties.FILE) || file.endsWith(".registered"))) {
+                && (isUnreadable || file.endsWith(MetaProperties.FILE) || file.endsWith("registered"))) {
             broker.disk().callOperator(disk -> putBack(file, intact, damaged, disk));
         }
         return true;
