@@ -7,8 +7,10 @@ import io.flotilla.check.Violation;
 import io.flotilla.sim.cluster.Health;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.cluster.SlowHardware;
+import io.flotilla.sim.faults.CopiedDirectories;
 import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.faults.FaultDriver;
+import io.flotilla.sim.faults.TornHoles;
 import io.flotilla.sim.faults.UnhealedFault;
 import io.flotilla.sim.faults.WrongClock;
 import io.flotilla.sim.oracles.Oracle;
@@ -218,7 +220,13 @@ final class Simulation {
                 ? UnhealedFault.draw(options.faults(), taste)
                 : Optional.empty();
         unhealed.ifPresent(fault -> faults.keepThreeVoters());
+        if (TornHoles.strikesIn(options.seed())) {
+            faults.tearHoles();
+        }
         faults.start();
+        if (options.faults().contains(Fault.RESTART) && CopiedDirectories.strikesIn(options.seed())) {
+            CopiedDirectories.plan(world, cluster, options.seed());
+        }
         if (options.faults().contains(Fault.CLOCK)
                 && (options.always().contains(Fault.CLOCK) || WrongClock.strikesIn(options.seed()))) {
             WrongClock.plan(world, cluster, options.seconds());
@@ -245,6 +253,7 @@ final class Simulation {
         if (!violations.isEmpty()) {
             throw new SimulationFailure(Violation.report(violations, 5), null);
         }
+        cluster.requireNoFalseRollback();
         if (cluster.hangingTransactionsEnded() > 0) {
             throw new SimulationFailure("a transaction hung, and its partition's leader had to end it", null);
         }

@@ -14,6 +14,7 @@ import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
+import io.flotilla.sim.world.Subnet;
 import io.flotilla.sim.world.Trace;
 import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.frame.ApiKey;
@@ -123,21 +124,33 @@ final class CalmCluster {
         next.start();
     }
 
+    /** Starts a copy of a stopped broker in another subnet, where no voter answers. It can reach this cluster. */
+    SimBroker startCopy(int id) {
+        SimBroker copy = newBroker(Subnet.STANDBY, id, VOTERS.replace("10.0.0.", "10.0.2."));
+        copy.disk().restore(broker(id).disk().snapshot());
+        copy.start();
+        return copy;
+    }
+
     private SimBroker newBroker(int id, String voters) {
+        return newBroker(Subnet.PRIMARY, id, voters);
+    }
+
+    private SimBroker newBroker(Subnet subnet, int id, String voters) {
         Map<String, String> properties = new TreeMap<>(Map.of(
                 "node.id",
                 String.valueOf(id),
                 "controller.quorum.voters",
                 voters,
                 "listeners",
-                "PLAINTEXT://" + SimBroker.host(id) + ":9092",
+                "PLAINTEXT://" + subnet.host(id) + ":9092",
                 "log.dirs",
                 "/data",
                 "controlled.shutdown.timeout.ms",
                 "60000"));
         properties.putAll(overrides);
         SimCluster.numberRack(properties, id);
-        SimBroker broker = new SimBroker(id, world, network, new Metrics(), loops, properties, variant);
+        SimBroker broker = new SimBroker(subnet, id, world, network, new Metrics(), loops, properties, variant);
         broker.setObjectStore(objectStore);
         return broker;
     }

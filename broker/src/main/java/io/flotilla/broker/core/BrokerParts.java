@@ -183,7 +183,16 @@ public final class BrokerParts {
                 new DirectoryCounters(directories, incarnation, environment.clock(), this::rollbacks, () -> peerLinks()
                         .publishStamps());
         PeerIdentity identity = new PeerIdentity(
-                nodeId, incarnation, config.listeners().advertised().stream().map(endpoint -> endpoint.address()).toList(), () -> cluster, Feature.FORMAT.highest(), this::formatVersion, counters, clock);
+                nodeId,
+                incarnation,
+                config.listeners().advertised().stream()
+                        .map(endpoint -> endpoint.address())
+                        .toList(),
+                () -> cluster,
+                Feature.FORMAT.highest(),
+                this::formatVersion,
+                counters,
+                clock);
         this.peers = new PeerLinks(identity, environment, metrics);
         this.shards = new Shards(
                 nodeId,

@@ -290,7 +290,8 @@ final class PeerLink implements ConnectionHandler {
         if (lanes != null) {
             dialer.addStamps(hello);
         }
-        calls.<PeerHelloResponse>start(() -> greeted, ApiKey.PEER_HELLO, (short) 0, hello.build(), PeerReception.SILENCE_MS)
+        calls.<PeerHelloResponse>start(
+                        () -> greeted, ApiKey.PEER_HELLO, (short) 0, hello.build(), PeerReception.SILENCE_MS)
                 .whenComplete((answer, failure) -> {
                     if (connection == greeted && !laneBroke && !stopped) {
                         greetingEnded(answer, failure, askedNanos);

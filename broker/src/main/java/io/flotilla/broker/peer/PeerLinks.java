@@ -206,7 +206,7 @@ public final class PeerLinks implements Peers {
                                     environment,
                                     listener,
                                     () -> relays.close(nodeId),
- incarnation -> reception.reached(nodeId, incarnation)));
+                                    incarnation -> reception.reached(nodeId, incarnation)));
         });
         links = after;
         before.forEach((nodeId, link) -> {
@@ -223,7 +223,8 @@ public final class PeerLinks implements Peers {
 
     private Optional<HostPort> dialedAddress(int nodeId) {
         return Optional.ofNullable(links.get(nodeId))
-                .map(link -> new HostPort(link.address().getHostString(), link.address().getPort()));
+                .map(link -> new HostPort(
+                        link.address().getHostString(), link.address().getPort()));
     }
 
     private void greeted(int nodeId, long incarnation) {

@@ -66,7 +66,7 @@ class PeerLinksOverSocketsTest {
                     new PeerIdentity(
                             nodeId,
                             nodeId * 11L,
- List.of(),
+                            List.of(),
                             () -> new ClusterIdentity(null, null),
                             1,
                             () -> 1,

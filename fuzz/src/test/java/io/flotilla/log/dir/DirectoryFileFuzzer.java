@@ -51,8 +51,7 @@ public final class DirectoryFileFuzzer {
         byte[] oneVote =
                 ByteBuffer.allocate(49).putLong(1).putInt(1).put(32, (byte) 2).array();
         return List.of(
-                Arrays.copyOfRange(
-                        SmallFiles.read(files, StateFile.COUNTER.visible(DIRECTORY)), Integer.BYTES, 100),
+                Arrays.copyOfRange(SmallFiles.read(files, StateFile.COUNTER.visible(DIRECTORY)), Integer.BYTES, 100),
                 SmallFiles.read(files, DIRECTORY.resolve(MetaProperties.FILE)),
                 new PartitionMetadata(LOG, new byte[] {1}).content().array(),
                 "t-0 none\n".getBytes(UTF_8),

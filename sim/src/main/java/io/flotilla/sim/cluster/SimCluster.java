@@ -15,6 +15,7 @@ import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
+import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.sim.world.Subnet;
 import io.flotilla.sim.world.Variant;
 import java.util.ArrayList;
@@ -213,6 +214,17 @@ public final class SimCluster {
     /** How many transactions partition leaders have ended on their own. Only an unsafe recovery may make that necessary. */
     public long hangingTransactionsEnded() {
         return metrics.counter("flotilla_transactions_hanging_ended", "unused").value();
+    }
+
+    /** Fails if a running broker has ever reported a rollback of a disk that nobody has restored, replaced or damaged. */
+    public void requireNoFalseRollback() {
+        for (SimBroker broker : running()) {
+            boolean hasReported = broker.broker().replicas().directories().opened().stream()
+                    .anyMatch(directory -> directory.counter().lostUntil() >= 0);
+            if (hasReported && !broker.disk().mayBeOutdated()) {
+                throw new SimulationFailure(broker.name() + " has reported a rollback that never happened", null);
+            }
+        }
     }
 
     public int size() {

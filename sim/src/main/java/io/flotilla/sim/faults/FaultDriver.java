@@ -43,6 +43,7 @@ public final class FaultDriver {
 
     private final double mostDrift;
     private boolean keepsThreeVoters;
+    private boolean tearsHoles;
     private boolean over;
 
     /**
@@ -94,13 +95,21 @@ public final class FaultDriver {
         spreadsDamage &= !fault.losesData();
     }
 
+    /** Lets the other disks tear holes even if the victim may lose its state; see {@link TornHoles}. Call before {@link #start}. */
+    public void tearHoles() {
+        tearsHoles = true;
+    }
+
     public void start() {
         world.note("faults: " + means.keySet());
         for (SimBroker broker : cluster.all()) {
-            if (mayAbstain(broker)) {
-                // A hole looks like corruption, and then the replica's vote may need that of the one that abstains.
-                cluster.all().stream().filter(other -> other != broker).forEach(other -> other.disk()
-                        .writeInOrder());
+            if (cluster.all().stream().noneMatch(other -> other != broker && mayAbstain(other))) {
+                continue;
+            }
+            if (tearsHoles && !spreadsDamage && broker.id() != victim) {
+                new TornHoles(world, cluster, broker).watch();
+            } else {
+                broker.disk().writeInOrder();
             }
         }
         means.keySet().forEach(this::planNext);

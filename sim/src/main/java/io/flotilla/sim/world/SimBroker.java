@@ -41,6 +41,7 @@ public final class SimBroker {
     private long diskDelay = 100_000;
     private long clockErrorMs;
     private Runnable observer = () -> {};
+    private Runnable beforeStart = () -> {};
     private BooleanSupplier decommissioned = () -> false;
     private Runnable afterDecommission = () -> {};
 
@@ -181,6 +182,11 @@ public final class SimBroker {
         observer = newObserver;
     }
 
+    /** Runs before each process starts. */
+    public void beforeStart(Runnable chore) {
+        beforeStart = chore;
+    }
+
     /** Every second broker holds so little that its producers and coordinators meet backpressure all the time. */
     private Rules rules() {
         return id % 2 == 0 ? variant.rules().withMaxUnsettledBytes(256) : variant.rules();
@@ -195,6 +201,7 @@ public final class SimBroker {
         if (process != null || !startable) {
             return;
         }
+        beforeStart.run();
         SimProcess started = new SimProcess(name(), world, loops);
         process = started;
         started.jump(clockErrorMs);

@@ -52,6 +52,7 @@ public final class SimDisk {
 
     private int shortages;
     private int replacements;
+    private boolean wasRestored;
     private boolean full;
     private boolean opensNothing;
     private boolean writesInOrder;
@@ -346,9 +347,37 @@ public final class SimDisk {
 
     /** Rolls the volume back to a snapshot, while the broker is down. */
     public void restore(MemoryFileSystem snapshot) {
+        wasRestored = true;
         files = snapshot.copy();
         files.setFaults(this::before);
         heal();
+    }
+
+    /** Whether it has ever been replaced, restored or damaged, and so may hold an older state than its peers have seen. */
+    public boolean mayBeOutdated() {
+        return wasRestored || replacements > 0 || !isSound();
+    }
+
+    /** The log directories on it. */
+    public List<Path> directories() {
+        return directories;
+    }
+
+    /** What an operator does to the files. */
+    public interface Edit {
+        void apply(MemoryFileSystem files) throws IOException;
+    }
+
+    /** Changes the files while the broker is down. No planned fault strikes meanwhile. */
+    public void edit(Edit edit) {
+        files.setFaults(MemoryFileSystem.Faults.none());
+        try {
+            edit.apply(files);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            files.setFaults(this::before);
+        }
     }
 
     /** Returns a copy of the files as they are, synced or not. */
@@ -375,9 +404,7 @@ public final class SimDisk {
     private void admitOperator() {
         if (operator != null) {
             makeRoom();
-            files.setFaults(MemoryFileSystem.Faults.none());
-            operator.accept(files);
-            files.setFaults(this::before);
+            edit(operator::accept);
             operator = null;
         }
     }
