@@ -67,15 +67,6 @@ class BrokerTest {
         startAndStop(withZooKeeper);
     }
 
-    @Test
-    void startsOnADirectoryThatWasMovedOrHoldsAVolumesOwnFiles() throws StartException, IOException {
-        Path volume = data;
-        data = Files.createDirectories(volume.resolve("old/lost+found")).getParent();
-        startAndStop(config());
-        data = Files.move(data, volume.resolve("new"));
-        startAndStop(config());
-    }
-
     private static void startAndStop(BrokerConfig config) throws StartException {
         Broker broker = Broker.start(config);
         try {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,21 @@ class ChangedUnderneathTest {
         fixture.directory.files().delete(ROOT.resolve("hard-state.journal"));
         passSeconds(10);
         assertThat(fixture.directory.failure()).isNull();
+    }
+
+    @Test
+    void aBackupToolThatLinksCopiesAndTouchesFilesIsNoFailure(@TempDir Path root) throws IOException {
+        fixture.files = new JdkFileSystem();
+        fixture.root = root;
+        openAndAppend();
+        Path segment = root.resolve(SEGMENT);
+        Files.delete(Files.createLink(root.resolve("link"), segment));
+        Files.copy(segment, root.resolve("segment.bak"));
+        Files.setLastModifiedTime(segment, FileTime.fromMillis(0));
+        append();
+        passSeconds(10);
+        assertThat(fixture.directory.failure()).isNull();
+        fixture.directory.abandon();
     }
 
     private void openAndAppend() throws IOException {

@@ -143,7 +143,7 @@ final class DirectoryIdentity {
 
     private void refuseIfUsed() throws IOException {
         for (String name : files.list(path)) {
-            if (files.exists(path.resolve(name).resolve(PartitionMetadata.FILE))) {
+            if (PartitionMetadata.existsIn(files, path.resolve(name))) {
                 throw new LogDirectoryException(
                         "Log directory " + path + " holds " + name + " but no " + MetaProperties.FILE
                                 + " that identifies its broker. Restore the file, or use an empty directory");

@@ -12,13 +12,13 @@ import org.jspecify.annotations.NullMarked;
 /** Recognizes a log directory of Apache Kafka by files that only Kafka writes. It only reads, and it blocks. */
 @NullMarked
 public final class KafkaData {
+    /** No hidden files: they outlast the {@code rm -r DIR/*} that frees a volume for this broker. */
     private static final List<String> IN_LOG_DIRECTORY = List.of(
             "bootstrap.checkpoint",
             "recovery-point-offset-checkpoint",
             "replication-offset-checkpoint",
             "log-start-offset-checkpoint",
-            "cleaner-offset-checkpoint",
-            ".kafka_cleanshutdown");
+            "cleaner-offset-checkpoint");
 
     private static final List<String> IN_PARTITION =
             List.of("leader-epoch-checkpoint", "quorum-state", "00000000000000000000-0000000000.checkpoint");

@@ -53,7 +53,7 @@ final class LogInventory {
                 continue;
             }
             reserve(name);
-            if (files.exists(entry.resolve(PartitionMetadata.FILE))) {
+            if (PartitionMetadata.existsIn(files, entry)) {
                 note(name, entry);
             } else {
                 nameless.add(name);

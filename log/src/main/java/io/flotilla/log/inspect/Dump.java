@@ -88,7 +88,7 @@ public final class Dump {
             if (isKnown(name)) {
                 file(path);
                 found = true;
-            } else if (files.exists(path.resolve(PartitionMetadata.FILE))) {
+            } else if (PartitionMetadata.existsIn(files, path)) {
                 found |= filesIn(path);
             }
         }

@@ -7,6 +7,7 @@ import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
@@ -44,6 +45,18 @@ public final class PartitionMetadata {
     /** The group's configuration before the log's first entry, or null if the log began with a snapshot file. */
     public byte @Nullable [] configuration() {
         return configuration;
+    }
+
+    /** Whether an entry of a log directory has this file. The broker may lack access to entries that are no logs, such as {@code lost+found}. */
+    public static boolean existsIn(FileSystem files, Path entry) throws IOException {
+        try {
+            return files.exists(entry.resolve(FILE));
+        } catch (AccessDeniedException e) {
+            if (entry.getFileName().toString().matches(".+-\\d+")) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /**
