@@ -65,6 +65,9 @@ final class RequestAdmission implements FrameAdmission {
     /** What the budget counts for the admitted frame until that has arrived; 0 unless {@code ADMITTED}. */
     private int reservedBytes;
 
+    /** The admitted frame is in memory, so its reservation must not expire. */
+    private boolean queued;
+
     private boolean reservationIsOld;
     private boolean timerSet;
     private boolean closed;
@@ -102,6 +105,16 @@ final class RequestAdmission implements FrameAdmission {
             }
         }
         return !isWaiting();
+    }
+
+    @Override
+    public boolean isClient() {
+        return true;
+    }
+
+    @Override
+    public void queued() {
+        queued = true;
     }
 
     /** Whether the connection must not read. */
@@ -210,6 +223,7 @@ final class RequestAdmission implements FrameAdmission {
         state = State.ADMITTED;
         reservedBytes = bytes;
         reservationIsOld = false;
+        queued = false;
         setTimer();
     }
 
@@ -223,6 +237,9 @@ final class RequestAdmission implements FrameAdmission {
 
     private void expireReservation() {
         timerSet = false;
+        if (queued) {
+            return;
+        }
         if (reservationIsOld) {
             if (reservedBytes > 0) {
                 leaveReserve();

@@ -19,4 +19,12 @@ public interface FrameAdmission {
     default boolean admits(int frameBytes, ByteBuf arrived, int start) {
         return admits(frameBytes, arrived.getShort(start));
     }
+
+    /** Whether the frames may be a client's. A busy loop makes those wait for a turn, and never another broker's. */
+    default boolean isClient() {
+        return false;
+    }
+
+    /** The admitted frame has arrived in full, and waits for its turn. */
+    default void queued() {}
 }

@@ -55,7 +55,8 @@ final class ConnectionGuard {
         connection.abort(new Closed(Closed.Cause.LOCAL, reason));
     }
 
-    private void endUnfinished() {
+    /** The frame is complete, or will never be. */
+    void endUnfinished() {
         if (unfinished != null) {
             unfinished.end();
         }

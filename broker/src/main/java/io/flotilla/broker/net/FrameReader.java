@@ -179,6 +179,9 @@ final class FrameReader {
                 makeRoom(allocator, LENGTH_BYTES + length);
                 return;
             }
+            if (length >= Short.BYTES && !flow.hasTurn(length, rest.getShort(rest.readerIndex() + LENGTH_BYTES))) {
+                return;
+            }
             int alike = length + length / 16;
             likelyBytes = length > MAX_READ_BYTES && alike <= MOST_LIKELY_BYTES ? alike : 0;
             trustedBytes = Math.max(trustedBytes, Math.min(LENGTH_BYTES + length, MOST_TRUSTED_BYTES));
@@ -193,6 +196,11 @@ final class FrameReader {
 
         /** See {@link io.flotilla.broker.env.FrameAdmission#admits}. */
         default boolean admits(int frameBytes, ByteBuf arrived, int start) {
+            return true;
+        }
+
+        /** Asked last, when the whole frame has arrived. */
+        default boolean hasTurn(int frameBytes, short apiKey) {
             return true;
         }
     }

@@ -6,6 +6,7 @@ import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.wire.frame.ApiKey;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -54,6 +55,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     private Closed why = new Closed(Closed.Cause.REMOTE, "closed by the other side");
     private boolean reading = true;
+    /** A turn is in the loop's {@link ClientTurns}, and the socket is not read until then. */
+    private boolean awaitsTurn;
+
     private boolean delivering;
     private boolean flushScheduled;
 
@@ -285,6 +289,16 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     public void channelInactive(ChannelHandlerContext context) {
         boolean left = !closing;
         closing = true;
+        int bytes = reader.undeliveredBytes();
+        if (left && bytes > 0 && admission.isClient() && !loop.turns().mayRun()) {
+            loop.turns().add(ClientTurns.request(ApiKey.PRODUCE.number(), bytes), () -> end(true));
+        } else {
+            end(left);
+        }
+    }
+
+    /** @param left whether the other side has closed the connection */
+    private void end(boolean left) {
         try {
             if (left) {
                 // Whatever reading waited for: a producer that wants no answers leaves when it has sent its records.
@@ -322,7 +336,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         idle.active();
         try {
             reader.deliver(channel.alloc(), flow, deliverFrame);
-            if (reading) {
+            if (isReading()) {
                 guard.countUnfinishedFrame();
             }
         } catch (FrameReader.BadFrameException e) {
@@ -336,7 +350,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private final class ReadFlow implements FrameReader.Flow {
         @Override
         public boolean open() {
-            return reading && !closing;
+            return isReading() && !closing;
         }
 
         /** Before the login, {@link LoginLimits} bounds the memory. */
@@ -344,6 +358,37 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         public boolean admits(int frameBytes, ByteBuf arrived, int start) {
             return guard.awaitsLogin() || admission.admits(frameBytes, arrived, start);
         }
+
+        @Override
+        public boolean hasTurn(int frameBytes, short apiKey) {
+            if (!admission.isClient() || takeTurn(ClientTurns.request(apiKey, frameBytes))) {
+                return true;
+            }
+            guard.endUnfinished();
+            admission.queued();
+            return false;
+        }
+    }
+
+    private boolean isReading() {
+        return reading && !awaitsTurn;
+    }
+
+    /** Returns whether work of this kind may run now. If not, reading stops until the turn has come. */
+    final boolean takeTurn(int kind) {
+        if (!awaitsTurn && !loop.turns().mayRun()) {
+            awaitsTurn = true;
+            gate.stop();
+            loop.turns().add(kind, () -> {
+                awaitsTurn = false;
+                turnCame();
+            });
+        }
+        return !awaitsTurn;
+    }
+
+    void turnCame() {
+        resume();
     }
 
     private void deliverFrame(ByteBuf frame) {
@@ -362,7 +407,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             }
             flush();
             // Only now, and only if no delivery has stopped reading again.
-            if (reading) {
+            if (isReading()) {
                 gate.resume();
             }
         }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Netty's event loop, which returns to its sockets and timers after {@link #TASKS_MS} of tasks. Netty itself allows a second, and looks
  * at the clock only every 64 tasks: a broker that opens thousands of replicas would miss its heartbeats, and be taken for dead.
+ * Netty does not limit its pass over the sockets at all, so clients' connections ask the loop's {@link ClientTurns} before they work.
  */
 @NullMarked
 final class NettyFairLoop extends SingleThreadIoEventLoop {
@@ -20,7 +21,9 @@ final class NettyFairLoop extends SingleThreadIoEventLoop {
     private final PassMeter passes =
             new PassMeter(ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime, System.nanoTime());
 
-    /** False outside of a turn, as during shutdown, when all tasks must run. */
+    private final ClientTurns turns = new ClientTurns(System::nanoTime, turn -> safeExecute(turn));
+
+    /** False outside of a pass, as during shutdown, when all tasks must run. */
     private boolean limited;
 
     private long deadlineNanos;
@@ -33,8 +36,34 @@ final class NettyFairLoop extends SingleThreadIoEventLoop {
         return passes;
     }
 
+    ClientTurns turns() {
+        return turns;
+    }
+
+    @Override
+    protected int runIo() {
+        turns.passStarted();
+        return super.runIo();
+    }
+
+    /** Keeps the loop from sleeping while clients wait. */
+    @Override
+    protected boolean hasTasks() {
+        return super.hasTasks() || turns.hasWaiting();
+    }
+
+    /** A closed connection's last turn frees its buffers. */
+    @Override
+    protected boolean confirmShutdown() {
+        while (isShuttingDown() && turns.hasWaiting()) {
+            turns.runSlice();
+        }
+        return super.confirmShutdown();
+    }
+
     @Override
     protected boolean runAllTasks(long timeoutNanos) {
+        turns.runSlice();
         deadlineNanos = System.nanoTime() + timeoutNanos;
         limited = true;
         try {

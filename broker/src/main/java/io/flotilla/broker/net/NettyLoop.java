@@ -18,6 +18,11 @@ final class NettyLoop implements EventLoop {
         return netty;
     }
 
+    /** Only a loop that owns connections has turns. */
+    ClientTurns turns() {
+        return ((NettyFairLoop) netty).turns();
+    }
+
     @Override
     public boolean inEventLoop() {
         return netty.inEventLoop();

@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
@@ -52,6 +54,9 @@ final class TlsConnection extends NettyConnection {
 
     /** Null if this side has dialed. */
     private final @Nullable ListenerSecurity listener;
+
+    /** Bytes of an accepted connection's handshake that wait for a turn. A handshake takes about a millisecond of CPU. */
+    private final List<ByteBuf> deferred = new ArrayList<>(0);
 
     /** An accepted connection gets it with its first bytes, so a silent one holds no engine. */
     private @Nullable SslHandler ssl;
@@ -161,6 +166,21 @@ final class TlsConnection extends NettyConnection {
     }
 
     @Override
+    void turnCame() {
+        if (!deferred.isEmpty()) {
+            takeDeferred().forEach(channel.pipeline()::fireChannelRead);
+            channel.pipeline().fireChannelReadComplete();
+        }
+        super.turnCame();
+    }
+
+    private List<ByteBuf> takeDeferred() {
+        List<ByteBuf> taken = List.copyOf(deferred);
+        deferred.clear();
+        return taken;
+    }
+
+    @Override
     void notifyClosed(Closed why) {
         if (established) {
             super.notifyClosed(why);
@@ -227,7 +247,31 @@ final class TlsConnection extends NettyConnection {
     private final class Ciphertext extends ChannelDuplexHandler {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            ByteBuf bytes = (ByteBuf) message;
+            if (established || listener == null || takeTurn(ClientTurns.handshake(localPort(), ssl != null))) {
+                decrypt(context, (ByteBuf) message);
+            } else {
+                deferred.add((ByteBuf) message);
+            }
+        }
+
+        private int localPort() {
+            return channel.localAddress() instanceof InetSocketAddress local ? local.getPort() : 0;
+        }
+
+        /** Requests may follow the end of a handshake, but not its start. */
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            for (ByteBuf bytes : takeDeferred()) {
+                if (ssl == null) {
+                    bytes.release();
+                } else {
+                    decrypt(context, bytes);
+                }
+            }
+            context.fireChannelInactive();
+        }
+
+        private void decrypt(ChannelHandlerContext context, ByteBuf bytes) {
             if (!established && !admit(context, bytes)) {
                 bytes.release();
             } else {

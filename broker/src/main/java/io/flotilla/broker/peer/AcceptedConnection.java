@@ -3,6 +3,7 @@ package io.flotilla.broker.peer;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.wire.frame.ApiKey;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Supplier;
@@ -12,6 +13,7 @@ final class AcceptedConnection implements ConnectionHandler {
     private final Supplier<ConnectionHandler> client;
     private final Supplier<ConnectionHandler> broker;
     private ConnectionHandler handler;
+    private boolean fromBroker;
 
     AcceptedConnection(Supplier<ConnectionHandler> client, Supplier<ConnectionHandler> broker) {
         this.client = client;
@@ -21,7 +23,17 @@ final class AcceptedConnection implements ConnectionHandler {
     @Override
     public void opened(Connection connection) {
         // The handler to come is told when it is known.
-        connection.setAdmission((frameBytes, apiKey) -> admits(connection, apiKey));
+        connection.setAdmission(new FrameAdmission() {
+            @Override
+            public boolean admits(int frameBytes, short apiKey) {
+                return AcceptedConnection.this.admits(connection, apiKey);
+            }
+
+            @Override
+            public boolean isClient() {
+                return !fromBroker;
+            }
+        });
     }
 
     /** Only a client produces. Its handler must decide whether the records are read, so the connection is made to ask again. */
@@ -39,7 +51,8 @@ final class AcceptedConnection implements ConnectionHandler {
     @Override
     public void frame(Connection connection, ByteBuf frame) {
         if (handler == null) {
-            handler = (startsWith(frame, ApiKey.PEER_HELLO) ? broker : client).get();
+            fromBroker = startsWith(frame, ApiKey.PEER_HELLO);
+            handler = (fromBroker ? broker : client).get();
             handler.opened(connection);
         }
         handler.frame(connection, frame);
