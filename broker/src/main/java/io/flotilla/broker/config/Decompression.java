@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How large a topic's compressed data may be once decompressed, in bytes. This bounds the time that one batch holds an event loop.
+ * How large a topic's compressed data may be once decompressed, in bytes. This bounds the time that one batch holds a worker.
  *
  * @param recordBytes one record, without its length field
  * @param batchBytes all records of a batch

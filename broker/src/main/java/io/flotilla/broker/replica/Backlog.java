@@ -3,21 +3,21 @@ package io.flotilla.broker.replica;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Batches that wait, in order, while a leader holds as much unsynced or uncommitted data as it may, or hands over. Their requests stay unanswered, so
  * their connections stop reading and the producers slow down; the limits on requests therefore bound this queue. Only a stalled partition
- * refuses batches, because its producers would otherwise keep the request memory of all other partitions. Lives on the replica's loop.
+ * refuses batches, because its producers would otherwise keep the request memory of all other partitions.
+ *
+ * <p>A batch in another codec than the topic's also waits here, while a worker recompresses it. That starts only when the batch is at the
+ * front and there is capacity, so the others take no more memory than their requests. Lives on the replica's loop.
  */
 @NullMarked
 final class Backlog {
@@ -32,20 +32,10 @@ final class Backlog {
 
     private static final int MAX_BATCHES_PER_TURN = 16;
 
-    private record Entry(
-            ByteBuf batch,
-            int bytes,
-            boolean idempotent,
-            long producerId,
-            long offsets,
-            long sinceNanos,
-            LongConsumer append,
-            Consumer<ProduceResult> done) {}
-
     private final Replica replica;
     private final Shard shard;
     private final PartitionLog log;
-    private final Queue<Entry> entries = new ArrayDeque<>(0);
+    private final Queue<WaitingBatch> entries = new ArrayDeque<>(0);
 
     /** The sum of the entries' offsets. */
     private long offsets;
@@ -57,6 +47,9 @@ final class Backlog {
     private boolean yielded;
 
     private boolean drainScheduled;
+
+    /** A worker has the first batches, and nothing is appended until it returns them. */
+    private boolean recompressing;
 
     Backlog(Replica replica, Shard shard, PartitionLog log) {
         this.replica = replica;
@@ -72,7 +65,7 @@ final class Backlog {
 
     /** Whether a batch or marker of this producer waits here. */
     boolean holds(long producerId) {
-        return !entries.isEmpty() && entries.stream().anyMatch(entry -> entry.producerId() == producerId);
+        return !entries.isEmpty() && entries.stream().anyMatch(entry -> entry.producerId == producerId);
     }
 
     /** How many offsets the waiting batches will take. */
@@ -80,27 +73,10 @@ final class Backlog {
         return offsets;
     }
 
-    /**
-     * Queues a batch; ownership passes.
-     *
-     * @param idempotent whether an idempotent client sent it
-     * @param append takes the batch back when its turn comes, and gets the nanoseconds that it waited
-     * @param done gets the error if its turn never comes
-     */
-    void add(ByteBuf batch, boolean idempotent, LongConsumer append, Consumer<ProduceResult> done) {
-        RecordBatch header = new RecordBatch().wrap(batch, batch.readerIndex());
-        long count = header.offsetCount();
-        entries.add(new Entry(
-                batch,
-                batch.readableBytes(),
-                idempotent,
-                header.producerId(),
-                count,
-                shard.clock().nanoTime(),
-                append,
-                done));
-        offsets += count;
-        replica.hold(batch.readableBytes());
+    void add(WaitingBatch batch) {
+        entries.add(batch);
+        offsets += batch.offsets;
+        replica.hold(batch.bytes);
         shard.hasWaiters(replica);
     }
 
@@ -136,7 +112,7 @@ final class Backlog {
      * so a batch's sequence number would be checked before the previous batch is in the log.
      */
     void resume() {
-        if (!entries.isEmpty() && !drainScheduled && !isFull()) {
+        if (!entries.isEmpty() && !drainScheduled && !recompressing && !isFull()) {
             drainScheduled = true;
             shard.loop().execute(this::drain);
         }
@@ -159,7 +135,7 @@ final class Backlog {
         yielded |= !commits.isEmpty();
         commits.expireEarly();
         if (!entries.isEmpty() && isFull()) {
-            fail(Entry::idempotent, stalledFor(YIELD_SECONDS));
+            fail(entry -> entry.idempotent, stalledFor(YIELD_SECONDS));
         }
     }
 
@@ -176,19 +152,16 @@ final class Backlog {
         }
     }
 
-    private void fail(Predicate<Entry> which, ProduceResult result) {
-        List<Entry> failed = entries.stream().filter(which).toList();
+    private void fail(Predicate<WaitingBatch> which, ProduceResult result) {
+        List<WaitingBatch> failed = entries.stream().filter(which).toList();
         entries.removeIf(which);
         failed.forEach(this::uncount);
-        for (Entry entry : failed) {
-            entry.batch().release();
-            entry.done().accept(result);
-        }
+        failed.forEach(entry -> entry.fail(result));
     }
 
-    private void uncount(Entry entry) {
-        offsets -= entry.offsets();
-        replica.hold(-entry.bytes());
+    private void uncount(WaitingBatch entry) {
+        offsets -= entry.offsets;
+        replica.hold(-entry.bytes);
     }
 
     /** Behind a slow disk each partition may still have one write under way, so the load of the others cannot starve it. */
@@ -201,11 +174,36 @@ final class Backlog {
 
     private void drain() {
         drainScheduled = false;
-        for (int i = 0; i < MAX_BATCHES_PER_TURN && !entries.isEmpty() && !isFull(); i++) {
-            Entry next = entries.remove();
+        for (int i = 0; i < MAX_BATCHES_PER_TURN && !entries.isEmpty() && !recompressing && !isFull(); i++) {
+            if (entries.element().needsRecompression()) {
+                recompressFirst();
+                return;
+            }
+            WaitingBatch next = entries.remove();
             uncount(next);
-            next.append().accept(shard.clock().nanoTime() - next.sinceNanos());
+            next.append(shard.clock().nanoTime());
         }
+        resume();
+    }
+
+    private void recompressFirst() {
+        List<WaitingBatch> first = entries.stream()
+                .limit(Recompressor.MAX_BATCHES_PER_TASK)
+                .filter(WaitingBatch::needsRecompression)
+                .toList();
+        List<ByteBuf> batches = first.stream().map(WaitingBatch::retain).toList();
+        recompressing = true;
+        replica.runOnWorker(() -> {
+            List<Recompressor.Result> results = Recompressor.toTopicCodec(batches, replica);
+            shard.loop().execute(() -> recompressed(first, results));
+        });
+    }
+
+    private void recompressed(List<WaitingBatch> batches, List<Recompressor.Result> results) {
+        for (int i = 0; i < results.size(); i++) {
+            batches.get(i).recompressed(results.get(i));
+        }
+        recompressing = false;
         resume();
     }
 }

@@ -99,6 +99,11 @@ public abstract class ReplicaView implements LedPartition {
         return shard.allocator();
     }
 
+    /** Runs work on a batch that is too costly for an event loop. Any thread. */
+    public final void runOnWorker(Runnable work) {
+        shard.workers().execute(id.topicId(), work);
+    }
+
     /** Rises after each change of the offsets, role, leader or configuration, and when the replica stops. Read it before those. */
     public final long stateVersion() {
         return stateVersion;

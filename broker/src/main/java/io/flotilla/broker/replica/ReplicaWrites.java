@@ -9,7 +9,6 @@ import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.log.producer.ProducerState;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
 import io.netty.buffer.ByteBuf;
@@ -64,12 +63,15 @@ public final class ReplicaWrites {
      */
     public void produce(
             ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
-        if (mustWait(batch)) {
-            enqueue(
+        boolean recompress = replica.isElected() && Recompressor.isNeeded(batch, replica.config());
+        if (recompress || mustWait(batch)) {
+            enqueue(new WaitingBatch(
                     batch,
                     hasProducerId(batch),
-                    waitedNanos -> produceNow(batch, guard, acks, deadlineNanos + waitedNanos, done),
-                    done);
+                    recompress,
+                    clock.nanoTime(),
+                    (stored, waitedNanos) -> produceNow(stored, guard, acks, deadlineNanos + waitedNanos, done),
+                    done));
         } else {
             produceNow(batch, guard, acks, deadlineNanos, done);
         }
@@ -102,7 +104,7 @@ public final class ReplicaWrites {
             }
         };
         if (mustWait(batch)) {
-            enqueue(batch, false, append, done);
+            enqueueOwn(batch, append, done);
         } else {
             append.accept(0);
         }
@@ -127,9 +129,8 @@ public final class ReplicaWrites {
             }
         };
         if (mustWait(batch)) {
-            enqueue(
+            enqueueOwn(
                     batch,
-                    false,
                     waitedNanos -> appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done),
                     done);
         } else {
@@ -152,25 +153,19 @@ public final class ReplicaWrites {
         return new RecordBatch().wrap(batch, batch.readerIndex()).hasProducerId();
     }
 
-    private void enqueue(ByteBuf batch, boolean idempotent, LongConsumer append, Consumer<ProduceResult> done) {
-        backlog.add(batch, idempotent, append, done);
+    /** Queues one of the broker's own batches, which are stored as they are. */
+    private void enqueueOwn(ByteBuf batch, LongConsumer append, Consumer<ProduceResult> done) {
+        enqueue(new WaitingBatch(
+                batch, false, false, clock.nanoTime(), (same, waitedNanos) -> append.accept(waitedNanos), done));
+    }
+
+    private void enqueue(WaitingBatch batch) {
+        backlog.add(batch);
         backlog.resume();
     }
 
-    /** Recompresses only now, so that a waiting batch takes no more memory than its request. */
     private void produceNow(
-            ByteBuf received, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
-        ByteBuf batch;
-        try {
-            batch = Recompressor.toTopicCodec(received, replica);
-        } catch (InvalidBatchException e) {
-            done.accept(ProduceResult.failed(ErrorCode.of(e.fault().kafkaCode()), e.getMessage()));
-            return;
-        } catch (OutOfMemoryError e) {
-            // Memory outside the heap is bounded, and clients retry this error.
-            done.accept(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage()));
-            return;
-        }
+            ByteBuf batch, VerificationGuard guard, Acks acks, long deadlineNanos, Consumer<ProduceResult> done) {
         appendOrRefuse(
                 batch,
                 guard,

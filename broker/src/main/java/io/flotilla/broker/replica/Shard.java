@@ -7,6 +7,7 @@ import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.remote.RemoteReads;
+import io.flotilla.broker.replica.produce.BatchWorkers;
 import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.report.ElectionLog;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
@@ -43,6 +44,7 @@ public final class Shard {
     private final ByteBufAllocator allocator;
     private final ReplicaMetrics metrics;
     private final @Nullable RemoteReads remoteReads;
+    private final BatchWorkers workers;
     private final GroupHost host;
     private final LeaderSink leaders;
     private final LogThrottle logThrottle;
@@ -93,6 +95,7 @@ public final class Shard {
             LeaderSink leaders,
             MemoryPlan memory,
             ProducerLimit producerLimit,
+            BatchWorkers workers,
             ReplicaMetrics metrics,
             @Nullable RemoteReads remoteReads,
             LogBursts logBursts,
@@ -101,6 +104,7 @@ public final class Shard {
         this.clock = clock;
         this.allocator = allocator;
         this.metrics = metrics;
+        this.workers = workers;
         this.logBursts = logBursts;
         this.remoteReads = remoteReads;
         this.leaders = leaders;
@@ -108,6 +112,10 @@ public final class Shard {
         this.upkeep = new ReplicaUpkeep(loop, clock, memory, producerLimit);
         this.host =
                 new GroupHost(nodeId, new Outbox(transport, loop, allocator, lost), loop, allocator, clock::nanoTime);
+    }
+
+    BatchWorkers workers() {
+        return workers;
     }
 
     /** Null unless tiered storage is on. */

@@ -15,6 +15,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.broker.remote.StoreHealth;
+import io.flotilla.broker.replica.produce.BatchWorkers;
 import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
 import io.flotilla.broker.replica.upkeep.Duty;
@@ -123,6 +124,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                 nodeId, leaders, new Outbox(transport, monitorLoop, allocator, this::framesLost), monitorLoop);
         ProducerLimit producerLimit =
                 new ProducerLimit(memory.pool(Pool.PRODUCERS), this::expireProducers, logThrottle);
+        BatchWorkers workers = new BatchWorkers(scheduler);
         for (int i = 0; i < scheduler.loops(); i++) {
             shards.add(new Shard(
                     nodeId,
@@ -133,6 +135,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                     announcer,
                     memory,
                     producerLimit,
+                    workers,
                     metrics,
                     remoteReads,
                     logBursts,

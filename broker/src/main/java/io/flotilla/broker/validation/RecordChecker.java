@@ -15,7 +15,7 @@ public interface RecordChecker {
 
     /** The check of one batch: a quick part on the event loop, and a slow part if that does not suffice. */
     interface Check {
-        /** Sees the records while the broker validates the batch; null if it need not. */
+        /** Sees the records while the broker validates the batch, which may be on a worker; null if it need not. */
         @Nullable
         RecordProbe probe();
 

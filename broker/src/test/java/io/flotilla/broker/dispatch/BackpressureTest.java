@@ -192,6 +192,20 @@ class BackpressureTest extends DispatcherFixture {
     }
 
     @Test
+    void aProduceThatWaitsForItsTurnKeepsItsReservation() {
+        TestConnection waiting = connect();
+        waiting.announceProduce(40_000);
+        waiting.queueAnnounced();
+        client.request(produce(2_000), VERSION, 1);
+        loop.advance(10 * RequestAdmission.RESERVATION_PERIOD_MS);
+        assertThat(produces.asked).isEmpty();
+
+        waiting.drop();
+        loop.run();
+        assertThat(produces.asked).hasSize(1);
+    }
+
+    @Test
     void aDelayedResponseHoldsMemoryUntilItLeaves() {
         client.request(FetchRequest.builder().build(), 12, 1);
         fetches.asked(0).context().maxFetchBytes().delayResponse(500);

@@ -89,6 +89,7 @@ public final class TestBroker {
     private final Random random;
     private final Assignments assignments;
     private Disk disk;
+    private final Disk workers = new Disk();
     private LogDirectories directories;
     private ReplicaMoves moves;
     private long moveRate = Long.MAX_VALUE;
@@ -230,7 +231,7 @@ public final class TestBroker {
                 incarnation,
                 HEARTBEAT_MS,
                 TIMEOUT_MS,
-                new OneLoop(loop, disk),
+                new OneLoop(loop, workers),
                 loop,
                 memory,
                 plan,
@@ -331,6 +332,15 @@ public final class TestBroker {
                 disk.held = true;
             }
         });
+    }
+
+    /** Holds back the validation of costly batches, and recompression. */
+    public void holdWorkers() {
+        workers.held = true;
+    }
+
+    public void releaseWorkers() {
+        workers.release();
     }
 
     public void releaseDisk() {

@@ -68,6 +68,11 @@ public final class TestConnection implements Connection {
         loop.run();
     }
 
+    /** The announced frame has arrived in full, and waits for its turn on a busy loop. */
+    public void queueAnnounced() {
+        admission.queued();
+    }
+
     /** The next response, which must be to this request. Records in it are not valid any more. */
     public ApiMessage response(ApiKey api, int version, int correlationId) {
         return response(api, version, correlationId, response -> {});

@@ -23,4 +23,10 @@ public record BatchLimits(
         return new BatchLimits(
                 maxMessageBytes, false, Long.MAX_VALUE, Long.MAX_VALUE, maxDecompressedBytes, Integer.MAX_VALUE);
     }
+
+    /** These limits, with {@code maxDecompressedBytes} lowered to the given bytes if it is above them. */
+    public BatchLimits decompressingAtMost(int bytes) {
+        return new BatchLimits(
+                maxMessageBytes, requireKeys, timestampBeforeMaxMs, timestampAfterMaxMs, Math.min(maxDecompressedBytes, bytes), maxRecordBytes);
+    }
 }

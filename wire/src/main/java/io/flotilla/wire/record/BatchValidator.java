@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Judges the records of one partition in a Produce request: exactly one batch, whole, undamaged, a client's to write, within
- * the topic's limits. Reusable and not thread-safe: one per event loop. A good uncompressed batch costs no allocation.
+ * the topic's limits. Reusable and not thread-safe: one per thread. A good uncompressed batch costs no allocation.
  *
  * <p>Every record is checked, as in Kafka. Compressed records are decompressed as a stream and never held in memory together.
  */
@@ -21,6 +21,7 @@ public final class BatchValidator {
     private final RecordCursor records = new RecordCursor();
     private long maxTimestamp;
     private boolean misnumbered;
+    private int decompressedBytes;
 
     /**
      * Validates the readable bytes of a buffer.
@@ -69,6 +70,11 @@ public final class BatchValidator {
      */
     public boolean isMisnumbered() {
         return misnumbered;
+    }
+
+    /** The size of the records of the compressed batch last found valid, once decompressed. */
+    public int decompressedBytes() {
+        return decompressedBytes;
     }
 
     private BatchCheck checkFrame(ByteBuf buffer) {
@@ -162,8 +168,10 @@ public final class BatchValidator {
             return walk(records.wrap(batch), batch.position(), false, limits, now);
         }
         try (RecordStream stream = new RecordStream(batch, limits.maxDecompressedBytes(), window)) {
-            return walk(
+            BatchCheck check = walk(
                     records.wrap(batch, stream, limits.maxRecordBytes()), -RecordBatch.HEADER_BYTES, true, limits, now);
+            decompressedBytes = (int) stream.decompressedBytes();
+            return check;
         } catch (InvalidBatchException e) {
             return reject(e.fault(), RecordBatch.HEADER_BYTES, e.getMessage());
         }

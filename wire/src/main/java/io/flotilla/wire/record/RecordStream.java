@@ -53,6 +53,11 @@ final class RecordStream implements AutoCloseable {
         return !more;
     }
 
+    /** How many bytes it has decompressed so far. */
+    long decompressedBytes() {
+        return windowEnd;
+    }
+
     /** Moves the window over a position; false if the data ends before it. */
     private boolean reach(int position) {
         while (windowEnd <= position) {

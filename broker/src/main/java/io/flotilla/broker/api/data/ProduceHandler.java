@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.api.data.ProduceValidation.Verdict;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -7,7 +8,6 @@ import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.replica.Recompressor;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.replica.produce.ProduceResult;
@@ -29,13 +29,8 @@ import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
-import io.flotilla.wire.record.BatchCheck;
-import io.flotilla.wire.record.BatchFault;
-import io.flotilla.wire.record.BatchValidator;
-import io.flotilla.wire.record.Compression;
-import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.TimestampType;
+import io.flotilla.wire.record.RecordProbe;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,18 +48,14 @@ import java.util.function.LongConsumer;
  * once its coordinator agrees; from v12 on it also adds the partition to the transaction (KIP-890).
  */
 public final class ProduceHandler implements Handler<ProduceRequest, ProduceResponse> {
-    /** From this version on producers may use zstd (KIP-110). */
-    private static final short FIRST_VERSION_WITH_ZSTD = 7;
-
     /** As Kafka has it: internal topics are written to by brokers, and by tools that say they know what they do. */
     private static final String ADMIN_CLIENT_ID = "__admin_client";
-
-    private static final ThreadLocal<BatchValidator> VALIDATORS = ThreadLocal.withInitial(BatchValidator::new);
 
     private final Partitions partitions;
     private final VerifiedAppends transactions;
     private final CheckedAppends checks;
     private final Clock clock;
+    private final ConnectionOrder order = new ConnectionOrder();
 
     public ProduceHandler(Partitions partitions, VerifiedAppends transactions, CheckedAppends checks, Clock clock) {
         this.checks = checks;
@@ -137,39 +128,57 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             answers.set(slot, found.id(), ProduceResult.failed(found.error(), null));
             return;
         }
+        ByteBuf records = partition.records();
+        if (records == null) {
+            answers.set(slot, found.id(), ProduceResult.failed(ErrorCode.INVALID_RECORD, "no records"));
+            return;
+        }
         ReplicaView replica = found.replica();
-        boolean validated = replica.wasEverValidated();
-        RecordChecker.Check schemas = validated ? checks.begin(topic.name(), replica) : null;
-        ProduceResult refused =
-                check(context, answers.request.transactionalId(), partition.records(), replica, schemas);
-        if (refused != null) {
-            answers.set(slot, found.id(), refused);
+        RecordChecker.Check quick = checks.begin(topic.name(), replica);
+        boolean accepted = answers.validation.acceptsAtOnce(records, replica.limits(), probe(quick));
+        if (accepted && !order.hasWaiting(context)) {
+            checkSchemas(topic, found, records.retainedSlice(), quick, deadlineNanos, slot, answers);
             return;
         }
-        ByteBuf batch;
-        try {
-            batch = VALIDATORS.get().isMisnumbered()
-                    ? Recompressor.renumber(partition.records(), replica)
-                    : partition.records().retainedSlice();
-        } catch (InvalidBatchException e) {
-            answers.set(
-                    slot,
-                    found.id(),
-                    ProduceResult.failed(ErrorCode.of(e.fault().kafkaCode()), e.getMessage()));
-            return;
-        }
-        if (!validated) {
+        RecordChecker.Check schemas = accepted ? quick : checks.begin(topic.name(), replica);
+        long sinceNanos = clock.nanoTime();
+        CompletableFuture<Verdict> judged = accepted
+                ? CompletableFuture.completedFuture(new Verdict(records.retainedSlice(), null))
+                : answers.validation.onWorker(records, replica, probe(schemas));
+        order.add(context, judged, (verdict, failure) -> Steps.take(answers.future, () -> {
+            if (failure != null) {
+                answers.future.completeExceptionally(failure);
+            } else if (verdict.refusal() != null) {
+                answers.set(slot, found.id(), verdict.refusal());
+            } else {
+                long extendedNanos = deadlineNanos + clock.nanoTime() - sinceNanos;
+                checkSchemas(topic, found, verdict.batch(), schemas, extendedNanos, slot, answers);
+            }
+        }));
+    }
+
+    private static RecordProbe probe(RecordChecker.Check schemas) {
+        return schemas == null ? null : schemas.probe();
+    }
+
+    /** Appends a valid batch once its schemas are accepted; ownership passes. */
+    private void checkSchemas(
+            TopicInfo topic,
+            Partitions.Found found,
+            ByteBuf batch,
+            RecordChecker.Check schemas,
+            long deadlineNanos,
+            int slot,
+            Answers answers) {
+        ReplicaView replica = found.replica();
+        if (schemas == null && !replica.wasEverValidated()) {
             append(topic, found, batch, deadlineNanos, slot, answers);
             return;
         }
-        LongConsumer accepted = waitedNanos -> Steps.take(answers.future, () -> {
-            append(topic, found, batch, deadlineNanos + waitedNanos, slot, answers);
-            if (answers.isDispatched) {
-                answers.elsewhere.post();
-            }
-        });
+        LongConsumer accepted = waitedNanos ->
+                Steps.take(answers.future, () -> append(topic, found, batch, deadlineNanos + waitedNanos, slot, answers));
         checks.submit(
-                context,
+                answers.context,
                 new CheckedAppends.Append(
                         replica,
                         batch,
@@ -203,6 +212,9 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                     () -> Steps.take(answers.future, () -> replica.writes()
                             .produce(batch, acks, deadlineNanos, result -> answers.set(slot, found.id(), result))));
         }
+        if (answers.isDispatched) {
+            answers.elsewhere.post();
+        }
     }
 
     @Override
@@ -218,45 +230,6 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             }
         }
         return most;
-    }
-
-    /** What is wrong with the records, or null. */
-    private ProduceResult check(
-            RequestContext context,
-            String transactionalId,
-            ByteBuf records,
-            ReplicaView replica,
-            RecordChecker.Check schemas) {
-        if (records == null) {
-            return ProduceResult.failed(ErrorCode.INVALID_RECORD, "no records");
-        }
-        BatchValidator validator = VALIDATORS.get();
-        BatchCheck check =
-                validator.validate(records, replica.limits(), clock.millis(), schemas == null ? null : schemas.probe());
-        if (check instanceof BatchCheck.Rejected first
-                && first.fault() == BatchFault.INVALID_TIMESTAMP
-                && clock.skewMs() != 0) {
-            // The system clock may be right, as when a laptop has just woken up. The probe has already seen every
-            // record.
-            BatchCheck second = validator.validate(records, replica.limits(), clock.millis() + clock.skewMs());
-            check = second instanceof BatchCheck.Rejected ? first : second;
-        }
-        if (check instanceof BatchCheck.Rejected rejected) {
-            return ProduceResult.rejected(rejected);
-        }
-        RecordBatch batch = new RecordBatch().wrap(records, records.readerIndex());
-        if (batch.compressionId() == Compression.ZSTD.id() && context.apiVersion() < FIRST_VERSION_WITH_ZSTD) {
-            return ProduceResult.failed(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce version 7");
-        }
-        if (batch.isTransactional() && transactionalId == null) {
-            return ProduceResult.failed(
-                    ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                    "a transactional batch needs a transactional id in its request");
-        }
-        if (validator.maxTimestamp() != batch.maxTimestamp()) {
-            batch.setMaxTimestamp(TimestampType.CREATE_TIME, validator.maxTimestamp());
-        }
-        return null;
     }
 
     /** The batches say whether a write is transactional (CVE-2018-17196). The handler checks the topics. */
@@ -301,6 +274,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
     private final class Answers {
         private final RequestContext context;
         private final ProduceRequest request;
+        private final ProduceValidation validation;
         private final ProduceResult[] results;
         private final PartitionId[] ids;
         private final CompletableFuture<ProduceResponse> future = new CompletableFuture<>();
@@ -314,6 +288,7 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         Answers(RequestContext context, ProduceRequest request) {
             this.context = context;
             this.request = request;
+            this.validation = new ProduceValidation(context.apiVersion(), request.transactionalId(), clock);
             int count = 0;
             for (ProduceRequest.Topic topic : request.topicData()) {
                 count += topic.partitionData().size();

@@ -176,7 +176,7 @@ public final class TopicProperties {
                     .byDefault("producer")
                     .doc(
                             "How batches are stored: producer keeps them as they come. With anything else the leader"
-                                    + " recompresses batches that use another codec, which costs CPU and delays other requests."),
+                                    + " recompresses batches that use another codec, which costs CPU and slows the topic's producers."),
             as(LogProperties.COMPRESSION_TYPE));
 
     public static final TopicProperty<Integer> GZIP_LEVEL =
