@@ -10,9 +10,9 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
-import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
@@ -64,7 +64,8 @@ class BusyBrokerTest {
         }
         brokers.forEach(broker -> assertThat(broker.ready()).succeedsWithin(PATIENCE));
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(0)))) {
-            assertThat(admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all())
+            assertThat(admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3)))
+                            .all())
                     .succeedsWithin(PATIENCE);
         }
         Await.until("the topic has a leader", () -> leaderOtherThan(-1) >= 0);
@@ -137,7 +138,8 @@ class BusyBrokerTest {
     private static ErrorCode readError(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         ByteBuf body = Unpooled.wrappedBuffer(in.readNBytes(in.readInt())).skipBytes(Integer.BYTES);
-        ProduceResponse.Topic topic = ProduceResponse.read(body, VERSION).responses().get(0);
+        ProduceResponse.Topic topic =
+                ProduceResponse.read(body, VERSION).responses().get(0);
         return ErrorCode.of(topic.partitionResponses().get(0).errorCode());
     }
 
@@ -157,12 +159,18 @@ class BusyBrokerTest {
 
     private void startBroker(int index) throws IOException, StartException {
         BrokerConfig config = BrokerConfig.of(Map.of(
-                "node.id", Integer.toString(index + 1),
-                "controller.quorum.voters", "1@%s,2@%s,3@%s".formatted(address(0), address(1), address(2)),
-                "listeners", "PLAINTEXT://" + address(index),
-                "log.dirs", "/data",
-                "num.network.threads", "1",
-                "auto.leader.rebalance.enable", "false"));
+                "node.id",
+                Integer.toString(index + 1),
+                "controller.quorum.voters",
+                "1@%s,2@%s,3@%s".formatted(address(0), address(1), address(2)),
+                "listeners",
+                "PLAINTEXT://" + address(index),
+                "log.dirs",
+                "/data",
+                "num.network.threads",
+                "1",
+                "auto.leader.rebalance.enable",
+                "false"));
         Metrics metrics = new Metrics();
         RealEnvironment real = RealEnvironment.open(config, new MemoryFileSystem(), metrics);
         environments.add(real);

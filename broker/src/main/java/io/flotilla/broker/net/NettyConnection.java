@@ -17,6 +17,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -57,6 +60,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private boolean reading = true;
     /** A turn is in the loop's {@link ClientTurns}, and the socket is not read until then. */
     private boolean awaitsTurn;
+
+    /** Decrypted bytes behind the frame that waits for its turn. To append them, the reader would copy that frame. */
+    private final List<ByteBuf> behind = new ArrayList<>(0);
 
     private boolean delivering;
     private boolean flushScheduled;
@@ -265,6 +271,10 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         }
         try {
             while (bytes.isReadable() && !closing) {
+                if (awaitsTurn || !behind.isEmpty()) {
+                    behind.add(bytes.retain());
+                    return;
+                }
                 reader.receiveCopy(channel.alloc(), bytes);
                 deliver(flow);
             }
@@ -300,6 +310,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     /** @param left whether the other side has closed the connection */
     private void end(boolean left) {
         try {
+            drain(behind, left ? bytes -> reader.received(channel.alloc(), bytes) : ByteBuf::release);
             if (left) {
                 // Whatever reading waited for: a producer that wants no answers leaves when it has sent its records.
                 deliver(() -> true);
@@ -391,6 +402,19 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         resume();
     }
 
+    /** Hands all buffers of a list to a consumer, which may add to the list again. Releases the rest if it throws. */
+    static void drain(List<ByteBuf> buffers, Consumer<ByteBuf> consumer) {
+        Iterator<ByteBuf> taken = List.copyOf(buffers).iterator();
+        buffers.clear();
+        try {
+            while (taken.hasNext()) {
+                consumer.accept(taken.next());
+            }
+        } finally {
+            taken.forEachRemaining(ByteBuf::release);
+        }
+    }
+
     private void deliverFrame(ByteBuf frame) {
         guard.frameReceived(frame.readableBytes());
         handler.frame(this, frame);
@@ -400,6 +424,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         if (reading && !closing) {
             try {
                 deliver(flow);
+                if (!awaitsTurn && !behind.isEmpty()) {
+                    drain(behind, this::receive);
+                }
             } catch (RuntimeException | Error e) {
                 // As where it comes of a read: the rest of the stream may begin in the middle of a frame.
                 channel.pipeline().fireExceptionCaught(e);

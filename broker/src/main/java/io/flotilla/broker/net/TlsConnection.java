@@ -168,16 +168,10 @@ final class TlsConnection extends NettyConnection {
     @Override
     void turnCame() {
         if (!deferred.isEmpty()) {
-            takeDeferred().forEach(channel.pipeline()::fireChannelRead);
+            drain(deferred, channel.pipeline()::fireChannelRead);
             channel.pipeline().fireChannelReadComplete();
         }
         super.turnCame();
-    }
-
-    private List<ByteBuf> takeDeferred() {
-        List<ByteBuf> taken = List.copyOf(deferred);
-        deferred.clear();
-        return taken;
     }
 
     @Override
@@ -261,13 +255,7 @@ final class TlsConnection extends NettyConnection {
         /** Requests may follow the end of a handshake, but not its start. */
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            for (ByteBuf bytes : takeDeferred()) {
-                if (ssl == null) {
-                    bytes.release();
-                } else {
-                    decrypt(context, bytes);
-                }
-            }
+            drain(deferred, ssl == null ? ByteBuf::release : bytes -> decrypt(context, bytes));
             context.fireChannelInactive();
         }
 

@@ -55,7 +55,9 @@ public final class Recompressor {
                 Result result = toTopicCodec(records, replica);
                 results.add(result);
                 // The buffer of a copy is at least as large as its decompressed records.
-                bytes += result.batch() == null ? MAX_BYTES_PER_TASK : result.batch().capacity();
+                bytes += result.batch() == null
+                        ? MAX_BYTES_PER_TASK
+                        : result.batch().capacity();
             }
             records.release();
         }

@@ -130,9 +130,7 @@ public final class ReplicaWrites {
         };
         if (mustWait(batch)) {
             enqueueOwn(
-                    batch,
-                    waitedNanos -> appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done),
-                    done);
+                    batch, waitedNanos -> appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done), done);
         } else {
             appendOrRefuse(batch, null, Acks.MAJORITY, Replica.NO_DEADLINE, done);
         }

@@ -35,7 +35,11 @@ class BusyLoopTest extends NettyNetworkFixture {
     private record End(Socket socket, Recorder recorder) {
         void send(short apiKey, int number) throws IOException {
             socket.getOutputStream()
-                    .write(ByteBuffer.allocate(7).putInt(3).putShort(apiKey).put((byte) number).array());
+                    .write(ByteBuffer.allocate(7)
+                            .putInt(3)
+                            .putShort(apiKey)
+                            .put((byte) number)
+                            .array());
         }
     }
 
@@ -132,7 +136,9 @@ class BusyLoopTest extends NettyNetworkFixture {
 
         for (End client : fleet) {
             Await.until("the connection has ended", () -> client.recorder().closed != null);
-            assertThat(client.recorder().frames).extracting(frame -> (int) frame[2]).containsExactly(0, 1, 2);
+            assertThat(client.recorder().frames)
+                    .extracting(frame -> (int) frame[2])
+                    .containsExactly(0, 1, 2);
         }
         assertThat(events.subList(0, events.size() / 2)).contains("timer");
     }

@@ -14,6 +14,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.broker.env.ListenerSecurity;
 import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.metrics.Metrics;
@@ -21,6 +22,7 @@ import io.flotilla.broker.net.NettyNetwork;
 import io.flotilla.broker.net.NettyScheduler;
 import io.flotilla.broker.net.NetworkLimits;
 import io.flotilla.broker.net.tls.ListenerTls;
+import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.security.TestKeys.Authority;
 import io.flotilla.itests.security.TestKeys.Kind;
@@ -38,13 +40,18 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -140,6 +147,105 @@ final class TlsNetworkTest {
                 .peerCertificate()
                 .getSubjectX500Principal()
                 .getName();
+    }
+
+    /** Longer than clients may work in one pass of a loop. */
+    private static void workForLong() {
+        long end = System.nanoTime() + 6_000_000;
+        while (System.nanoTime() < end) {
+            LockSupport.parkNanos(end - System.nanoTime());
+        }
+    }
+
+    /** Each handshake fails, because the listener hears of that in the same step and can make it costly. */
+    @Test
+    void aFleetsHandshakesDoNotHoldUpTimers() throws Exception {
+        int fleet = 20;
+        CompletableFuture<Integer> handshakesBeforeTimer = new CompletableFuture<>();
+        ListenerSecurity security = new ListenerSecurity(tls(), false, 1024, 30_000, (from, why) -> {
+            scheduler.loop(0).schedule(() -> handshakesBeforeTimer.complete(failures.size()), 1);
+            failures.add(why);
+            workForLong();
+        });
+        Semaphore connected = new Semaphore(0);
+        InetSocketAddress address = network.listen(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), MAX_FRAME, security, () -> {
+                            connected.release();
+                            return new End();
+                        })
+                .address();
+        List<Socket> sockets = new ArrayList<>();
+        CompletableFuture<Void> allSent = new CompletableFuture<>();
+        try {
+            while (sockets.size() < fleet) {
+                sockets.add(new Socket(address.getAddress(), address.getPort()));
+            }
+            assertThat(connected.tryAcquire(fleet, 30, SECONDS)).isTrue();
+            scheduler.loop(0).execute(allSent::join);
+            for (Socket socket : sockets) {
+                socket.getOutputStream().write(0);
+            }
+            allSent.complete(null);
+
+            assertThat(handshakesBeforeTimer.get(30, SECONDS)).isLessThan(fleet / 2);
+            Await.untilAsserted(() -> assertThat(failures).hasSize(fleet));
+        } finally {
+            allSent.complete(null);
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void clientsThatTakeTurnsLoseNoBytes(boolean boringSsl) throws Exception {
+        preferNative = boringSsl;
+        int port = listen(tls());
+        ListenerTls client = tls();
+        List<End> senders =
+                Stream.generate(() -> dial("127.0.0.1", port, client)).limit(10).toList();
+        List<End> receivers = new ArrayList<>();
+        while (receivers.size() < senders.size()) {
+            End receiver = accepted.poll(30, SECONDS);
+            Connection connection = receiver.connection();
+            CompletableFuture.runAsync(() -> connection.setAdmission(new SlowClient()), connection.loop())
+                    .join();
+            receivers.add(receiver);
+        }
+        byte[] content = new byte[100_000];
+        new SplittableRandom(1).nextBytes(content);
+        int[] lengths = {100_000, 10, 40_000, 20_000, 2, 70_000, 300};
+        for (End sender : senders) {
+            for (int length : lengths) {
+                sender.connection().send(Unpooled.wrappedBuffer(content, 0, length));
+            }
+            sender.connection().close();
+        }
+
+        for (End receiver : receivers) {
+            receiver.closed.get(30, SECONDS);
+            for (int length : lengths) {
+                assertThat(Arrays.equals(receiver.frames.remove(), Arrays.copyOf(content, length)))
+                        .isTrue();
+            }
+        }
+    }
+
+    /** Uses up the slice whenever it is asked about a small frame, so the other connections must wait. */
+    private static final class SlowClient implements FrameAdmission {
+        @Override
+        public boolean admits(int frameBytes, short apiKey) {
+            if (frameBytes < 1_000) {
+                workForLong();
+            }
+            return true;
+        }
+
+        @Override
+        public boolean isClient() {
+            return true;
+        }
     }
 
     @ParameterizedTest

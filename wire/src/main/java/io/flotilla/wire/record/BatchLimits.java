@@ -27,6 +27,11 @@ public record BatchLimits(
     /** These limits, with {@code maxDecompressedBytes} lowered to the given bytes if it is above them. */
     public BatchLimits decompressingAtMost(int bytes) {
         return new BatchLimits(
-                maxMessageBytes, requireKeys, timestampBeforeMaxMs, timestampAfterMaxMs, Math.min(maxDecompressedBytes, bytes), maxRecordBytes);
+                maxMessageBytes,
+                requireKeys,
+                timestampBeforeMaxMs,
+                timestampAfterMaxMs,
+                Math.min(maxDecompressedBytes, bytes),
+                maxRecordBytes);
     }
 }

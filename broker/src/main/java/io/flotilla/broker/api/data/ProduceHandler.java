@@ -145,16 +145,19 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         CompletableFuture<Verdict> judged = accepted
                 ? CompletableFuture.completedFuture(new Verdict(records.retainedSlice(), null))
                 : answers.validation.onWorker(records, replica, probe(schemas));
-        order.add(context, judged, (verdict, failure) -> Steps.take(answers.future, () -> {
-            if (failure != null) {
-                answers.future.completeExceptionally(failure);
-            } else if (verdict.refusal() != null) {
-                answers.set(slot, found.id(), verdict.refusal());
-            } else {
-                long extendedNanos = deadlineNanos + clock.nanoTime() - sinceNanos;
-                checkSchemas(topic, found, verdict.batch(), schemas, extendedNanos, slot, answers);
-            }
-        }));
+        order.add(
+                context,
+                judged,
+                (verdict, failure) -> Steps.take(answers.future, () -> {
+                    if (failure != null) {
+                        answers.future.completeExceptionally(failure);
+                    } else if (verdict.refusal() != null) {
+                        answers.set(slot, found.id(), verdict.refusal());
+                    } else {
+                        long extendedNanos = deadlineNanos + clock.nanoTime() - sinceNanos;
+                        checkSchemas(topic, found, verdict.batch(), schemas, extendedNanos, slot, answers);
+                    }
+                }));
     }
 
     private static RecordProbe probe(RecordChecker.Check schemas) {
@@ -175,8 +178,8 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
             append(topic, found, batch, deadlineNanos, slot, answers);
             return;
         }
-        LongConsumer accepted = waitedNanos ->
-                Steps.take(answers.future, () -> append(topic, found, batch, deadlineNanos + waitedNanos, slot, answers));
+        LongConsumer accepted = waitedNanos -> Steps.take(
+                answers.future, () -> append(topic, found, batch, deadlineNanos + waitedNanos, slot, answers));
         checks.submit(
                 answers.context,
                 new CheckedAppends.Append(

@@ -74,26 +74,33 @@ class CostlyBatchesTest {
         return sender.ask(
                 handler,
                 13,
-                ProduceRequest.builder().acks((short) -1).timeoutMs(1_000).topicData(List.of(data)).build());
+                ProduceRequest.builder()
+                        .acks((short) -1)
+                        .timeoutMs(1_000)
+                        .topicData(List.of(data))
+                        .build());
     }
 
     /** The first partition's offset, or its error. */
     private Object outcome(CompletableFuture<ProduceResponse> answer) {
         cluster.await(answer::isDone);
-        ProduceResponse.Partition first = answer.join().responses().get(0).partitionResponses().get(0);
+        ProduceResponse.Partition first =
+                answer.join().responses().get(0).partitionResponses().get(0);
         return first.errorCode() == 0 ? first.baseOffset() : ErrorCode.of(first.errorCode());
     }
 
     @Test
     void anOrdinaryCompressedBatchNeedsNoWorker() {
-        assertThat(outcome(send(client, TOPIC, batch(Compression.GZIP, 0, "x".repeat(1 << 20))))).isEqualTo(0L);
+        assertThat(outcome(send(client, TOPIC, batch(Compression.GZIP, 0, "x".repeat(1 << 20)))))
+                .isEqualTo(0L);
     }
 
     @Test
     void aBatchThatDecompressesToMuchDelaysOnlyItsOwnConnection() {
         var huge = send(client, TOPIC, batch(Compression.GZIP, 0, HUGE));
         var small = send(client, TOPIC, batch(Compression.NONE, 1, "small"));
-        assertThat(outcome(send(new TestClient(cluster), TOPIC, Batches.of("other")))).isEqualTo(0L);
+        assertThat(outcome(send(new TestClient(cluster), TOPIC, Batches.of("other"))))
+                .isEqualTo(0L);
 
         // Longer than the requests' timeout, which does not count this wait.
         cluster.loop.advance(2_000);
@@ -134,7 +141,8 @@ class CostlyBatchesTest {
     @Test
     void aBatchInTheTopicsCodecNeedsNoWorker() {
         cluster.createTopic("archive", 1, Map.of("compression.type", "zstd"));
-        assertThat(outcome(send(client, "archive", batch(Compression.ZSTD, 0, "a")))).isEqualTo(0L);
+        assertThat(outcome(send(client, "archive", batch(Compression.ZSTD, 0, "a"))))
+                .isEqualTo(0L);
     }
 
     @Test
