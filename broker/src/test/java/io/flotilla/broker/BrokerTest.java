@@ -11,6 +11,7 @@ import io.flotilla.wire.record.TimestampType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,20 @@ class BrokerTest {
 
         startAndStop(config());
         startAndStop(withZooKeeper);
+    }
+
+    @Test
+    void restartsAtOnceOnAPortThatClientsUsed() throws StartException, IOException {
+        Broker broker = start();
+        int port = broker.address().getPort();
+        try (Socket client = new Socket("127.0.0.1", port)) {
+            assertThat(broker.ready()).succeedsWithin(PATIENCE);
+            broker.shutdown();
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
+        }
+        Map<String, String> properties = new TreeMap<>(config().explicit());
+        properties.put("listeners", "PLAINTEXT://127.0.0.1:" + port);
+        startAndStop(BrokerConfig.of(properties));
     }
 
     private static void startAndStop(BrokerConfig config) throws StartException {

@@ -7,6 +7,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.fs.WrappedFileSystem;
+import io.flotilla.testing.Await;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -19,7 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What operators do to log directories, next to what a broker refuses. A sole broker has no peer that could hide a loss. */
 @Tag("ci")
@@ -70,6 +75,37 @@ class DirectoryChoresTest {
 
         assertThat(List.of(serve("b", "a"), serve("a", "b"), serve("a"), serve("b", "a")))
                 .containsOnly(cluster);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "a b"})
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A directory with open files cannot be renamed")
+    void aBrokerExitsWhenItsMetadataIsMovedAway(String directories) throws Exception {
+        serve("a");
+        Broker broker = Broker.start(config(directories.split(" ", -1)));
+        try {
+            assertThat(broker.ready()).succeedsWithin(PATIENCE);
+            Files.move(root.resolve("a"), root.resolve("away"));
+            assertThat(broker.closed()).succeedsWithin(PATIENCE);
+        } finally {
+            broker.shutdown();
+        }
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A directory with open files cannot be renamed")
+    void aBrokerOutlivesAnotherDirectory() throws Exception {
+        serve("a");
+        Broker broker = Broker.start(config("a", "b"));
+        try {
+            assertThat(broker.ready()).succeedsWithin(PATIENCE);
+            Files.move(root.resolve("b"), root.resolve("away"));
+            // The check that would stop the broker registers its remaining directory instead.
+            Await.until("the cluster knows", () -> broker.image().directories(1).size() == 1);
+            assertThat(broker.closed()).isNotDone();
+        } finally {
+            broker.shutdown();
+        }
     }
 
     /** Starts and stops a broker on these directories, checks that it set nothing aside, and returns its cluster's id. */

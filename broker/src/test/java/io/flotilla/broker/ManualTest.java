@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -27,6 +28,7 @@ class ManualTest {
     private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern TEST_METHOD = Pattern.compile("`(\\w+Test\\.\\w+)`");
     private static final Pattern LAST_CELL = Pattern.compile("(?m)\\| ([^|\\n]*) \\|$");
     private static final Pattern LOCAL_LINK = Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)");
 
@@ -78,6 +80,24 @@ class ManualTest {
                                 .isTrue();
                     }
                 });
+    }
+
+    @Test
+    void everyGuardNamesTwoTestsThatExist() throws IOException {
+        Path page = DOCS.resolve("internals/guards.md");
+        assertThat(Files.readAllLines(page))
+                .filteredOn(line -> line.startsWith("| ") && !line.startsWith("| Fault |"))
+                .isNotEmpty()
+                .allMatch(row -> row.matches("(\\| [^|]+ \\| `\\w+Test\\.[^|]+ ){2}\\|"));
+
+        List<Path> sources = testSources();
+        for (String test : find(TEST_METHOD, page)) {
+            String[] parts = test.split("\\.", 2);
+            assertThat(sources)
+                    .filteredOn(file -> file.endsWith(parts[0] + ".java"))
+                    .as("a test named %s exists", test)
+                    .anySatisfy(file -> assertThat(file).content(UTF_8).contains("void " + parts[1] + "("));
+        }
     }
 
     private static List<Path> testSources() throws IOException {
