@@ -2,6 +2,7 @@ package io.flotilla.bench;
 
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.mixed.MixedCommand;
 import io.flotilla.bench.profile.Profiler;
 import io.flotilla.bench.report.Comparison;
 import io.flotilla.bench.report.ComparisonReport;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             PairCommand.class,
             ScaleCommand.class,
+            MixedCommand.class,
             MirrorCommand.class,
             IcebergCommand.class,
             MicroCommand.class
@@ -187,6 +189,9 @@ public final class BenchCommand implements ExtraCommand {
     private Plan plan(String option, String names) {
         if (names.equals(Plan.STANDARD)) {
             return Plan.standardWith(common.systems(SystemUnderTest.FLOTILLA.option()), common.references());
+        }
+        if (names.equals(MixedCommand.NAME)) {
+            throw common.refuse(option + ": this workload plays seeds, and has its own command: flotilla bench mixed");
         }
         if (names.equals("all")) {
             return Plan.of(List.of(Workload.values()));

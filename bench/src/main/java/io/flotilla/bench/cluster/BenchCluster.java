@@ -2,6 +2,7 @@ package io.flotilla.bench.cluster;
 
 import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,9 +57,18 @@ public final class BenchCluster implements AutoCloseable {
     public static BenchCluster start(
             SystemUnderTest system, Programs programs, String heap, String moreProperties, boolean modelled)
             throws IOException {
+        PropertiesEditor append =
+                (id, properties, sparePorts) -> properties + moreProperties.replace("{broker}", Integer.toString(id));
+        return start(system, programs, heap, append, modelled);
+    }
+
+    /** The same with any change of the brokers' properties. */
+    public static BenchCluster start(
+            SystemUnderTest system, Programs programs, String heap, PropertiesEditor editor, boolean modelled)
+            throws IOException {
         BenchCluster cluster = new BenchCluster(system, programs, heap);
         try {
-            cluster.launcher.prepare(moreProperties, modelled);
+            cluster.launcher.prepare(editor, modelled);
             cluster.startBrokers();
             return cluster;
         } catch (IOException | RuntimeException e) {
@@ -74,6 +84,26 @@ public final class BenchCluster implements AutoCloseable {
     /** For clients' {@code bootstrap.servers}. */
     public String bootstrap() {
         return launcher.clientPorts().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    }
+
+    /** The ports in {@link #bootstrap}, of brokers 1, 2 and 3. */
+    public List<Integer> clientPorts() {
+        return launcher.clientPorts();
+    }
+
+    /** Where brokers 1, 2 and 3 serve metrics; empty unless they are Flotilla's. */
+    public List<Integer> metricsPorts() {
+        return launcher.metricsPorts();
+    }
+
+    /** The ports that the {@link PropertiesEditor} got for this broker. */
+    public List<Integer> sparePorts(int id) {
+        return launcher.sparePorts(id);
+    }
+
+    /** The file with a broker's output, until the cluster is closed. */
+    public Path log(int id) {
+        return launcher.log(id);
     }
 
     /** Process ids of brokers 1, 2 and 3. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Launcher {
     static final int BROKERS = 3;
 
+    private static final int OWN_PORTS = 4;
     private static final int LOG_LINES = 5;
 
     /** The default of {@code KAFKA_JVM_PERFORMANCE_OPTS} in Kafka's start script. */
@@ -36,8 +37,8 @@ final class Launcher {
     private final String heap;
     private final Path directory;
 
-    /** Three each for clients, for controllers or metrics, for peers, and for the proxies in front of those. */
-    private final List<Integer> ports = FreePorts.find(4 * BROKERS);
+    /** Three each for clients, for controllers or metrics, for peers, and for the proxies in front of those; then the spare ones. */
+    private final List<Integer> ports = FreePorts.find((OWN_PORTS + PropertiesEditor.SPARE_PORTS) * BROKERS);
 
     private @Nullable ModelledHardware hardware;
 
@@ -51,7 +52,7 @@ final class Launcher {
     }
 
     /** Writes what the brokers need for their first start. */
-    void prepare(String moreProperties, boolean modelled) throws IOException {
+    void prepare(PropertiesEditor editor, boolean modelled) throws IOException {
         hardware = modelled ? new ModelledHardware(programs, directory) : null;
         for (int id = 1; id <= BROKERS; id++) {
             String own = ServerProperties.of(system, id, clientPorts(), ports(1), data(id));
@@ -61,7 +62,7 @@ final class Launcher {
             }
             Files.writeString(
                     properties(id),
-                    programs.security().apply(system, own) + moreProperties.replace("{broker}", Integer.toString(id)));
+                    editor.edit(id, programs.security().apply(system, own), sparePorts(id)));
             if (system.isKafka()) {
                 programs.kafkaTool(
                         "kafka.tools.StorageTool",
@@ -77,6 +78,15 @@ final class Launcher {
 
     List<Integer> clientPorts() {
         return ports(0);
+    }
+
+    List<Integer> metricsPorts() {
+        return system.isFlotilla() ? ports(1) : List.of();
+    }
+
+    List<Integer> sparePorts(int id) {
+        int first = OWN_PORTS * BROKERS + (id - 1) * PropertiesEditor.SPARE_PORTS;
+        return ports.subList(first, first + PropertiesEditor.SPARE_PORTS);
     }
 
     ModelledHardware hardware() {
@@ -149,7 +159,7 @@ final class Launcher {
         return directory.resolve("server-" + id + ".properties");
     }
 
-    private Path log(int id) {
+    Path log(int id) {
         return directory.resolve("broker-" + id + ".log");
     }
 

@@ -1,0 +1,65 @@
+package io.flotilla.bench.mixed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.bench.cluster.BenchCluster;
+import io.flotilla.bench.cluster.Programs;
+import io.flotilla.bench.cluster.PropertiesEditor;
+import io.flotilla.bench.cluster.SystemUnderTest;
+import io.flotilla.bench.mixed.client.Run;
+import io.flotilla.cli.options.CommandException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Plays seeds, each on new brokers. Not thread-safe. */
+final class Player {
+    private static final int AUDIT_SECONDS = 120;
+
+    private final ObjectMapper json = new ObjectMapper();
+    private final Programs programs;
+    private final Listeners listeners;
+    private final String heap;
+    private final int seconds;
+
+    Player(Programs programs, String heap, int seconds) throws IOException {
+        this.programs = programs;
+        this.listeners = new Listeners(programs.directory());
+        this.heap = heap;
+        this.seconds = seconds;
+    }
+
+    /** @throws CommandException if the brokers do not start */
+    Play play(SeedPlan plan, SystemUnderTest system) throws IOException {
+        PropertiesEditor editor =
+                (id, properties, sparePorts) -> listeners.addTo(system, properties, sparePorts) + plan.brokerProperties();
+        try (BenchCluster cluster = BenchCluster.start(system, programs, heap, editor, false)) {
+            List<String> problems = new ArrayList<>();
+            Optional<Outcome> outcome = Optional.empty();
+            try {
+                outcome = Optional.of(runLoad(plan, cluster));
+            } catch (CommandException e) {
+                problems.add("the load did not finish: " + e.getMessage());
+            }
+            if (!cluster.allBrokersRun()) {
+                problems.add("a broker has ended");
+            }
+            List<List<String>> logs = new ArrayList<>();
+            for (int id = 1; id <= cluster.size(); id++) {
+                logs.add(new String(Files.readAllBytes(cluster.log(id)), UTF_8).lines().toList());
+            }
+            return new Play(outcome, problems, logs);
+        }
+    }
+
+    private Outcome runLoad(SeedPlan plan, BenchCluster cluster) throws IOException {
+        Path endpoints = programs.directory().resolve("endpoints.json");
+        json.writeValue(endpoints.toFile(), listeners.endpoints(cluster));
+        int limit = MixedLoad.SET_UP_SECONDS + seconds + (int) Run.GRACE.toSeconds() + AUDIT_SECONDS;
+        return json.readValue(programs.ownProgram(MixedLoad.class, limit, plan.seed(), seconds, endpoints), Outcome.class);
+    }
+}
