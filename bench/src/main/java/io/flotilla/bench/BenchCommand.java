@@ -56,7 +56,7 @@ public final class BenchCommand implements ExtraCommand {
                             + " latency_1k, consume_1k, latency_curve, end_to_end, spread_300, highest_rate, services_50, lagging_readers,"
                             + " transactions_1, transactions_16, share_8, quota, event_loops, idle_1000, rebalance_200, failover, tls_1k,"
                             + " volume_16k, volume_2k, long_line, round_trips, partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
-                            + " (default: ${DEFAULT-VALUE}, which runs what the README and the sizing model need).")
+                            + " (default: ${DEFAULT-VALUE}, which runs what the README and the sizing model need). For the workload mixed, run `flotilla bench mixed`.")
     private String workloads = Plan.STANDARD;
 
     @Option(
@@ -189,9 +189,6 @@ public final class BenchCommand implements ExtraCommand {
     private Plan plan(String option, String names) {
         if (names.equals(Plan.STANDARD)) {
             return Plan.standardWith(common.systems(SystemUnderTest.FLOTILLA.option()), common.references());
-        }
-        if (names.equals(MixedCommand.NAME)) {
-            throw common.refuse(option + ": this workload plays seeds, and has its own command: flotilla bench mixed");
         }
         if (names.equals("all")) {
             return Plan.of(List.of(Workload.values()));

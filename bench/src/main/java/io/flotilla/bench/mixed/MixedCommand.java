@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code flotilla bench mixed}: plays uneven loads that seeds draw. */
 @Command(
-        name = MixedCommand.NAME,
+        name = "mixed",
         description = {
             "Run about a dozen unlike applications, which a seed draws, together on three brokers.",
             "",
@@ -30,8 +30,6 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:all seeds passed", "1:a seed failed; the output says how to repeat it", "2:wrong usage"})
 public final class MixedCommand implements Callable<Integer> {
-    public static final String NAME = "mixed";
-
     private static final int MIN_SECONDS = 10;
 
     /** The ledger of a longer run would not fit the load's heap. */

@@ -25,7 +25,7 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 
-/** The program that plays a seed's applications on a running cluster, in a JVM of its own. It prints the {@link Outcome} as JSON. */
+/** The program that plays a seed's applications on a running cluster, in a JVM of its own. */
 public final class MixedLoad {
     /** For creating topics and finding their leaders. */
     static final int SET_UP_SECONDS = 120;
@@ -49,7 +49,7 @@ public final class MixedLoad {
                 .toList();
     }
 
-    /** Arguments: the seed, the seconds to play, and a file with the {@link Endpoints} as JSON. */
+    /** Arguments: the seed, the seconds to play, a file with the {@link Endpoints}, and a file for the {@link Outcome}, both in JSON. */
     public static void main(String[] arguments) throws Exception {
         ObjectMapper json = new ObjectMapper();
         Endpoints endpoints = json.readValue(new File(arguments[2]), Endpoints.class);
@@ -59,7 +59,7 @@ public final class MixedLoad {
         settings.put("request.timeout.ms", SET_UP_SECONDS * 1_000);
         try (Admin admin = Admin.create(settings)) {
             MixedLoad load = new MixedLoad(Draw.plan(Long.parseLong(arguments[0])), run, admin);
-            System.out.println(json.writeValueAsString(load.play()));
+            json.writeValue(new File(arguments[3]), load.play());
         }
     }
 

@@ -58,8 +58,10 @@ final class Player {
 
     private Outcome runLoad(SeedPlan plan, BenchCluster cluster) throws IOException {
         Path endpoints = programs.directory().resolve("endpoints.json");
+        Path outcome = programs.directory().resolve("outcome.json");
         json.writeValue(endpoints.toFile(), listeners.endpoints(cluster));
         int limit = MixedLoad.SET_UP_SECONDS + seconds + (int) Run.GRACE.toSeconds() + AUDIT_SECONDS;
-        return json.readValue(programs.ownProgram(MixedLoad.class, limit, plan.seed(), seconds, endpoints), Outcome.class);
+        programs.ownProgram(MixedLoad.class, limit, plan.seed(), seconds, endpoints, outcome);
+        return json.readValue(outcome.toFile(), Outcome.class);
     }
 }

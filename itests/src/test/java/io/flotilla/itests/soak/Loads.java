@@ -23,6 +23,7 @@ import io.flotilla.itests.soak.load.StreamsLoad;
 import io.flotilla.itests.soak.load.ThrottledLoad;
 import io.flotilla.itests.soak.load.TokenGroupLoad;
 import io.flotilla.itests.soak.load.TransactionalLoad;
+import io.flotilla.itests.soak.load.UnevenLoad;
 import io.flotilla.itests.soak.load.ValidatedLoad;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -78,13 +79,14 @@ final class Loads {
         loads.put("backup", new BackupLoad(journal, admin));
     }
 
-    /** Starts what needs the newest format version. */
+    /** Starts what needs the newest format version, or would harm the previous release. */
     void startNewFeatures() {
         Login admin = deployment.admin();
         // Short, so that undo lists both grow and expire.
         admin.retry("cluster config set remote.storage.delete.delay.ms=120000");
         IcebergLoad.startUpkeep(admin);
         loads.put("paused group", new PausedGroupLoad(journal, deployment.app()));
+        loads.put("uneven", new UnevenLoad(journal, deployment.app()));
         // The backup can catch up only after all others have finished.
         loads.put("backup", loads.remove("backup"));
     }

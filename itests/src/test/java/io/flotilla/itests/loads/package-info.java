@@ -1,0 +1,2 @@
+/** Uneven loads on healthy brokers. */
+package io.flotilla.itests.loads;
