@@ -61,8 +61,7 @@ final class Launcher {
                 own = ServerProperties.behindProxies(own, id, ports(2), ports(3));
             }
             Files.writeString(
-                    properties(id),
-                    editor.edit(id, programs.security().apply(system, own), sparePorts(id)));
+                    properties(id), editor.edit(id, programs.security().apply(system, own), sparePorts(id)));
             if (system.isKafka()) {
                 programs.kafkaTool(
                         "kafka.tools.StorageTool",

@@ -14,7 +14,11 @@ import java.util.stream.Stream;
  * @param missingMetrics those that this build lacks, which count as 0
  */
 record BrokerFigures(
-        long longPasses, long uncountedBytes, long allocationFailures, long leaderTransfers, List<String> missingMetrics) {
+        long longPasses,
+        long uncountedBytes,
+        long allocationFailures,
+        long leaderTransfers,
+        List<String> missingMetrics) {
     static final String LONG_PASSES = "flotilla_event_loop_long_passes_total";
     static final String LIVE_BYTES = "flotilla_memory_direct_live_bytes";
     static final String COUNTED_BYTES = "flotilla_memory_direct_counted_bytes";

@@ -49,11 +49,17 @@ final class Draw {
 
     private void applications() {
         List<Supplier<Application>> heavy = new ArrayList<>(List.of(
-                this::uploads, this::firehose, this::shippers, this::services, this::gateways, this::analysts, this::functions));
+                this::uploads,
+                this::firehose,
+                this::shippers,
+                this::services,
+                this::gateways,
+                this::analysts,
+                this::functions));
         Collections.shuffle(heavy, random);
         heavy.subList(0, HEAVY).forEach(kind -> drawn.add(kind.get()));
-        List<Supplier<Application>> light =
-                List.of(this::events, this::events, this::trickle, this::jobs, this::payments, this::table, this::queue);
+        List<Supplier<Application>> light = List.of(
+                this::events, this::events, this::trickle, this::jobs, this::payments, this::table, this::queue);
         for (int left = between(7, 9); left > 0; left--) {
             drawn.add(oneOf(light).get());
         }
@@ -103,12 +109,19 @@ final class Draw {
     private Application gateways() {
         Access access = oneOf(List.of(Access.PLAINTEXT, Access.PLAIN));
         return new MetadataFleet(
-                name("gateways"), access, between(20, 60), between(30, 50), between(1_000, 2_000), between(500, 1_000), between(1, 3));
+                name("gateways"),
+                access,
+                between(20, 60),
+                between(30, 50),
+                between(1_000, 2_000),
+                between(500, 1_000),
+                between(1, 3));
     }
 
     private Application analysts() {
         Access access = oneOf(List.of(Access.TLS, Access.TLS, Access.SCRAM, Access.PLAINTEXT));
-        return new StalledFleet(name("analysts"), access, between(5, 30), between(maxClients(access) * 2 / 3, maxClients(access)));
+        return new StalledFleet(
+                name("analysts"), access, between(5, 30), between(maxClients(access) * 2 / 3, maxClients(access)));
     }
 
     private Application functions() {
@@ -139,7 +152,8 @@ final class Draw {
     private Application table() {
         Map<String, String> config =
                 Map.of("cleanup.policy", "compact", "segment.ms", "5000", "min.cleanable.dirty.ratio", "0.1");
-        return light("table", config, writers(between(1, 2), FOREVER, spread(20, 500), spread(10, 5_000), 0), readers());
+        return light(
+                "table", config, writers(between(1, 2), FOREVER, spread(20, 500), spread(10, 5_000), 0), readers());
     }
 
     private Application queue() {
@@ -155,7 +169,8 @@ final class Draw {
 
     private Writers writers(int clients, int lifetimeSeconds, int perSecond, int keys, int perTransaction) {
         int bytes = spread(20, LIGHT_BYTES_PER_SECOND / perSecond);
-        return new Writers(clients, lifetimeSeconds, perSecond, bytes, batching(), keys, between(1, 8), perTransaction, 0);
+        return new Writers(
+                clients, lifetimeSeconds, perSecond, bytes, batching(), keys, between(1, 8), perTransaction, 0);
     }
 
     private Batching batching() {

@@ -36,7 +36,8 @@ final class Listeners {
     /** Returns a broker's properties with the further listeners. */
     String addTo(SystemUnderTest system, String properties, List<Integer> sparePorts) {
         String listeners = SECURED.stream()
-                .map(access -> ",%s://%s:%d".formatted(access.protocol(), Endpoints.HOST, sparePorts.get(SECURED.indexOf(access))))
+                .map(access -> ",%s://%s:%d"
+                        .formatted(access.protocol(), Endpoints.HOST, sparePorts.get(SECURED.indexOf(access))))
                 .collect(Collectors.joining());
         String protocols = SECURED.stream()
                 .map(access -> "," + access.protocol() + ":" + access.protocol())

@@ -59,7 +59,8 @@ public final class MixedCommand implements Callable<Integer> {
 
     @Option(
             names = "--kafka",
-            description = "Also play every seed on Kafka. Otherwise Kafka plays only a seed that client errors alone would fail.")
+            description =
+                    "Also play every seed on Kafka. Otherwise Kafka plays only a seed that client errors alone would fail.")
     private boolean kafka;
 
     @Option(

@@ -85,7 +85,8 @@ public final class MixedLoad {
 
         Map<String, Long> epochsAfter = leaderEpochs();
         watches.forEach(watch -> run.attempt(METRICS, watch::scrape));
-        List<BrokerFigures> brokers = watches.stream().map(MetricsWatch::figures).toList();
+        List<BrokerFigures> brokers =
+                watches.stream().map(MetricsWatch::figures).toList();
         Audit audit = new Audit(run, topics.stream().collect(Collectors.toMap(Topic::name, Topic::unit)));
         return new Outcome(
                 Outcome.Waits.ofSeconds(plan.quiet().acknowledgementWaits()),
@@ -102,13 +103,18 @@ public final class MixedLoad {
         long epochs = before.entrySet().stream()
                 .mapToLong(old -> after.getOrDefault(old.getKey(), old.getValue()) - old.getValue())
                 .sum();
-        return Math.max(0, epochs - brokers.stream().mapToLong(BrokerFigures::leaderTransfers).sum());
+        return Math.max(
+                0,
+                epochs
+                        - brokers.stream()
+                                .mapToLong(BrokerFigures::leaderTransfers)
+                                .sum());
     }
 
     private void setUp() throws ExecutionException, InterruptedException, IOException, TimeoutException {
         ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, SCRAM_ITERATIONS);
-        admin.alterUserScramCredentials(List.of(
-                        new UserScramCredentialUpsertion(Endpoints.USER, scram, run.endpoints().password())))
+        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                        Endpoints.USER, scram, run.endpoints().password())))
                 .all()
                 .get();
         admin.createTopics(topics.stream()
@@ -138,21 +144,26 @@ public final class MixedLoad {
         Map<TopicPartition, MetadataResponsePartition> partitions = partitions();
         return topics.stream().allMatch(topic -> partitions.containsKey(new TopicPartition(topic.name(), 0)))
                 && partitions.values().stream()
-                        .allMatch(partition -> partition.leaderId() == partition.replicaNodes().get(0)
-                                && partition.isrNodes().size() == partition.replicaNodes().size());
+                        .allMatch(partition ->
+                                partition.leaderId() == partition.replicaNodes().get(0)
+                                        && partition.isrNodes().size()
+                                                == partition.replicaNodes().size());
     }
 
     private Map<TopicPartition, MetadataResponsePartition> partitions() throws IOException {
         Map<TopicPartition, MetadataResponsePartition> all = new HashMap<>();
         for (var topic : run.metadata(null)) {
-            topic.partitions().forEach(partition -> all.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition));
+            topic.partitions()
+                    .forEach(partition ->
+                            all.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition));
         }
         return all;
     }
 
     private Map<String, Long> leaderEpochs() throws IOException, ExecutionException, InterruptedException {
         Map<String, Long> epochs = new HashMap<>();
-        partitions().forEach((name, partition) -> epochs.put(name.toString(), (long) Math.max(0, partition.leaderEpoch())));
+        partitions()
+                .forEach((name, partition) -> epochs.put(name.toString(), (long) Math.max(0, partition.leaderEpoch())));
         epochs.put(METADATA, admin.describeMetadataQuorum().quorumInfo().get().leaderEpoch());
         return epochs;
     }

@@ -25,7 +25,10 @@ record Outcome(
     /** In milliseconds; all 0 without a sample. */
     record Waits(long medianMs, long p99Ms, long longestMs) {
         static Waits ofSeconds(List<Double> seconds) {
-            long[] ms = seconds.stream().mapToLong(wait -> Math.round(wait * 1_000)).sorted().toArray();
+            long[] ms = seconds.stream()
+                    .mapToLong(wait -> Math.round(wait * 1_000))
+                    .sorted()
+                    .toArray();
             return ms.length == 0
                     ? new Waits(0, 0, 0)
                     : new Waits(ms[ms.length / 2], ms[ms.length * 99 / 100], ms[ms.length - 1]);

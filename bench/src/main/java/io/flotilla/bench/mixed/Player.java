@@ -35,8 +35,8 @@ final class Player {
 
     /** @throws CommandException if the brokers do not start */
     Play play(SeedPlan plan, SystemUnderTest system) throws IOException {
-        PropertiesEditor editor =
-                (id, properties, sparePorts) -> listeners.addTo(system, properties, sparePorts) + plan.brokerProperties();
+        PropertiesEditor editor = (id, properties, sparePorts) ->
+                listeners.addTo(system, properties, sparePorts) + plan.brokerProperties();
         try (BenchCluster cluster = BenchCluster.start(system, programs, heap, editor, false)) {
             List<String> problems = new ArrayList<>();
             Optional<Outcome> outcome = Optional.empty();
@@ -50,7 +50,9 @@ final class Player {
             }
             List<List<String>> logs = new ArrayList<>();
             for (int id = 1; id <= cluster.size(); id++) {
-                logs.add(new String(Files.readAllBytes(cluster.log(id)), UTF_8).lines().toList());
+                logs.add(new String(Files.readAllBytes(cluster.log(id)), UTF_8)
+                        .lines()
+                        .toList());
             }
             return new Play(outcome, problems, logs);
         }

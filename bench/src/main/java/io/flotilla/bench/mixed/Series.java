@@ -29,7 +29,12 @@ final class Series {
      * @param flotilla this build or another
      * @param command returns the command that repeats a seed
      */
-    Series(Player player, SystemUnderTest flotilla, boolean alwaysKafka, LongFunction<String> command, PrintWriter out) {
+    Series(
+            Player player,
+            SystemUnderTest flotilla,
+            boolean alwaysKafka,
+            LongFunction<String> command,
+            PrintWriter out) {
         this.player = player;
         this.flotilla = flotilla;
         this.alwaysKafka = alwaysKafka;
@@ -60,7 +65,9 @@ final class Series {
 
     /** Prints the summary, and returns whether all seeds passed. */
     boolean conclude() {
-        out.printf("%d of %d seeds passed%s%n", played - failed.size(), played, failed.isEmpty() ? "" : "; failed: " + failed);
+        out.printf(
+                "%d of %d seeds passed%s%n",
+                played - failed.size(), played, failed.isEmpty() ? "" : "; failed: " + failed);
         longestWaits.forEach((system, waits) -> out.printf(
                 "The quiet application's longest wait for an acknowledgement on %s: %d ms, as the median of %d seeds%n",
                 system.option(), waits.stream().sorted().toList().get(waits.size() / 2), waits.size()));
@@ -75,14 +82,17 @@ final class Series {
         play.problems().forEach(problem -> out.println("  " + problem));
         play.outcome().ifPresent(outcome -> {
             print(outcome);
-            longestWaits.computeIfAbsent(system, unused -> new ArrayList<>()).add(outcome.acknowledgements().longestMs());
+            longestWaits
+                    .computeIfAbsent(system, unused -> new ArrayList<>())
+                    .add(outcome.acknowledgements().longestMs());
         });
         out.flush();
         return play;
     }
 
     private void print(Outcome outcome) {
-        out.println("  quiet waits for acknowledgements: " + outcome.acknowledgements().describe());
+        out.println("  quiet waits for acknowledgements: "
+                + outcome.acknowledgements().describe());
         out.println("  quiet waits for deliveries: " + outcome.deliveries().describe());
         out.println("  work: " + list(outcome.work()));
         out.println("  client errors: " + list(outcome.clientErrors()));
@@ -104,7 +114,8 @@ final class Series {
     private static Path keepLogs(SeedPlan plan, Play play) throws IOException {
         Path directory = Files.createTempDirectory("flotilla-mixed-" + plan.seed() + "-");
         for (int i = 0; i < play.logs().size(); i++) {
-            Files.write(directory.resolve("broker-" + (i + 1) + ".log"), play.logs().get(i));
+            Files.write(
+                    directory.resolve("broker-" + (i + 1) + ".log"), play.logs().get(i));
         }
         return directory;
     }

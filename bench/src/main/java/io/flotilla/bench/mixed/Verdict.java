@@ -55,7 +55,9 @@ final class Verdict {
             }
         });
         for (int i = 0; i < play.logs().size(); i++) {
-            List<String> errors = play.logs().get(i).stream().filter(ERROR_LINE.asMatchPredicate()).toList();
+            List<String> errors = play.logs().get(i).stream()
+                    .filter(ERROR_LINE.asMatchPredicate())
+                    .toList();
             if (!errors.isEmpty()) {
                 failures.add("ERROR lines: %d on broker %d, first: %s".formatted(errors.size(), i + 1, errors.get(0)));
             }
@@ -68,7 +70,8 @@ final class Verdict {
             failures.add("uncounted memory: %d MiB on broker %d".formatted(figures.uncountedBytes() >> 20, broker));
         }
         if (figures.allocationFailures() > 0) {
-            failures.add("out of direct memory: %d allocations failed on broker %d".formatted(figures.allocationFailures(), broker));
+            failures.add("out of direct memory: %d allocations failed on broker %d"
+                    .formatted(figures.allocationFailures(), broker));
         }
         if (figures.longPasses() > 0) {
             failures.add("loop passes with over 250 ms of CPU: %d on broker %d; its log says what held the loop"

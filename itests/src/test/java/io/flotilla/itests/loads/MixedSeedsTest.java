@@ -51,7 +51,9 @@ final class MixedSeedsTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString())
                 .and("-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dflotilla.home=" + CHECKOUT)
                 .and("-Dlogback.configurationFile=logback.xml", "-Dflotilla.log.level=ERROR")
-                .and("-Dflotilla.bench.first.port=" + firstPort, "-Dflotilla.bench.last.port=" + (firstPort + PORTS - 1))
+                .and(
+                        "-Dflotilla.bench.first.port=" + firstPort,
+                        "-Dflotilla.bench.last.port=" + (firstPort + PORTS - 1))
                 .and("-cp", System.getProperty("java.class.path"), "io.flotilla.broker.cli.Flotilla")
                 .and("bench", "mixed", "--seed", Long.toString(seed))
                 .within(LIMIT)

@@ -71,7 +71,9 @@ final class Fleet implements AutoCloseable {
         List<Thread> threads = new ArrayList<>();
         while (threads.size() < Math.min(MAX_THREADS, connections.length())) {
             threads.add(run.spawn(name, () -> {
-                for (int client = next.getAndIncrement(); client < connections.length(); client = next.getAndIncrement()) {
+                for (int client = next.getAndIncrement();
+                        client < connections.length();
+                        client = next.getAndIncrement()) {
                     try {
                         step.take(client);
                     } catch (IOException e) {

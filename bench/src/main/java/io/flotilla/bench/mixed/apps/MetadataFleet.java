@@ -36,7 +36,8 @@ public record MetadataFleet(
 
     @Override
     public Run.Task prepare(Run run) {
-        RawRequest request = RawRequest.metadata(topics().stream().map(Topic::name).toList());
+        RawRequest request =
+                RawRequest.metadata(topics().stream().map(Topic::name).toList());
         return () -> {
             run.sleepUntil(run.at(atPercent / 2));
             try (Fleet fleet = Fleet.connect(run, name, access, clients, client -> broker)) {
@@ -51,7 +52,10 @@ public record MetadataFleet(
         fleet.each((client, connection) -> connection.send(request));
         fleet.each((client, connection) -> {
             if (client % DECODE_EVERY == 0) {
-                connection.receive(request, MetadataResponseData.class).topics().forEach(topic -> fleet.succeeded(topic.errorCode()));
+                connection
+                        .receive(request, MetadataResponseData.class)
+                        .topics()
+                        .forEach(topic -> fleet.succeeded(topic.errorCode()));
             } else {
                 connection.skipResponse();
             }

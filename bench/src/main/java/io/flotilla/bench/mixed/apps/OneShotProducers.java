@@ -102,7 +102,8 @@ public record OneShotProducers(String name, Access access, int atPercent, int pr
 
     private static void lowerExpiration(Run run) throws ExecutionException, InterruptedException {
         String ms = Long.toString(Math.round(run.at(EXPIRATION_PERCENT) * 1_000));
-        AlterConfigOp set = new AlterConfigOp(new ConfigEntry("producer.id.expiration.ms", ms), AlterConfigOp.OpType.SET);
+        AlterConfigOp set =
+                new AlterConfigOp(new ConfigEntry("producer.id.expiration.ms", ms), AlterConfigOp.OpType.SET);
         try (Admin admin = Admin.create(run.endpoints().settings(Access.PLAINTEXT))) {
             admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(set)))
                     .all()

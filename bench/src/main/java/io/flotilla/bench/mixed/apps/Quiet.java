@@ -50,7 +50,8 @@ public final class Quiet implements Application {
 
     @Override
     public String describe() {
-        return "%d records/s of %d B to %d partitions, and one consumer".formatted(PER_SECOND, RECORD_BYTES, PARTITIONS);
+        return "%d records/s of %d B to %d partitions, and one consumer"
+                .formatted(PER_SECOND, RECORD_BYTES, PARTITIONS);
     }
 
     @Override
@@ -71,7 +72,9 @@ public final class Quiet implements Application {
             producer.send(new ProducerRecord<>(NAME, partition, null, value(WARM_UP)));
         }
         double deadline = run.now() + Run.GRACE.toSeconds();
-        for (int received = 0; received < PARTITIONS; received += consumer.poll(POLL).count()) {
+        for (int received = 0;
+                received < PARTITIONS;
+                received += consumer.poll(POLL).count()) {
             if (run.now() > deadline) {
                 throw new TimeoutException("the quiet application did not get its first records");
             }

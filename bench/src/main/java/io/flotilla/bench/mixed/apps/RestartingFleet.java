@@ -42,7 +42,10 @@ public record RestartingFleet(String name, Access access, int atPercent, int eve
         try (Fleet fleet = Fleet.connect(run, name, access, clients, client -> leaders.get(client % leaders.size())
                 .getKey())) {
             fleet.each((client, connection) -> {
-                connection.call(metadata, MetadataResponseData.class).topics().forEach(topic -> fleet.succeeded(topic.errorCode()));
+                connection
+                        .call(metadata, MetadataResponseData.class)
+                        .topics()
+                        .forEach(topic -> fleet.succeeded(topic.errorCode()));
                 List<Integer> led = leaders.get(client % leaders.size()).getValue();
                 MemoryRecords batch = LogLines.batch(new Random(client), "none", 1);
                 RawRequest produce = RawRequest.produce(name, List.of(led.get(client % led.size())), batch);

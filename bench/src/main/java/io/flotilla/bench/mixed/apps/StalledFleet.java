@@ -46,7 +46,8 @@ public record StalledFleet(String name, Access access, int atPercent, int client
         MemoryRecords batch = LogLines.batch(new Random(clients), "none", LINES);
         RawRequest produce = RawRequest.produce(name, leader.getValue(), batch);
         try (Fleet writers = Fleet.connect(run, name, Access.PLAINTEXT, BATCHES, client -> leader.getKey())) {
-            writers.each((client, connection) -> writers.enter(connection.call(produce, ProduceResponseData.class), batch));
+            writers.each(
+                    (client, connection) -> writers.enter(connection.call(produce, ProduceResponseData.class), batch));
         }
         RawRequest fetch = RawRequest.fetch(name, leader.getValue(), 0);
         return () -> {

@@ -66,12 +66,18 @@ public final class Audit {
     private void readRecords(Map<TopicPartition, Ledger.Comparison> comparisons) {
         Map<String, Object> settings = run.endpoints().settings(Access.PLAINTEXT);
         settings.putAll(Map.of(
-                "auto.offset.reset", "earliest",
-                "isolation.level", "read_committed",
-                "max.poll.records", 10_000,
-                "fetch.max.bytes", 16 << 20,
-                "fetch.max.wait.ms", 20,
-                "receive.buffer.bytes", -1));
+                "auto.offset.reset",
+                "earliest",
+                "isolation.level",
+                "read_committed",
+                "max.poll.records",
+                10_000,
+                "fetch.max.bytes",
+                16 << 20,
+                "fetch.max.wait.ms",
+                20,
+                "receive.buffer.bytes",
+                -1));
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(Set.copyOf(comparisons.keySet()));
             noteProgress();
@@ -113,7 +119,9 @@ public final class Audit {
                 before = offset;
                 RawRequest fetch = RawRequest.fetch(partition.topic(), List.of(partition.partition()), offset);
                 for (var topic : connection.call(fetch, FetchResponseData.class).responses()) {
-                    for (RecordBatch batch : FetchResponse.recordsOrFail(topic.partitions().get(0)).batches()) {
+                    for (RecordBatch batch : FetchResponse.recordsOrFail(
+                                    topic.partitions().get(0))
+                            .batches()) {
                         if (batch.isValid()) {
                             comparison.found(batch.baseOffset(), (int) batch.checksum(), Ledger.NOT_COMPACTED);
                         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -46,7 +47,8 @@ public final class Dialer {
         trusted.setCertificateEntry(
                 "authority",
                 CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(endpoints.authority().getBytes(UTF_8))));
+                        .generateCertificate(
+                                new ByteArrayInputStream(endpoints.authority().getBytes(UTF_8))));
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
@@ -63,7 +65,7 @@ public final class Dialer {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(TIMEOUT_MS);
             socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
-            socket.connect(new InetSocketAddress(Endpoints.HOST, port), TIMEOUT_MS);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
             RawConnection connection = new RawConnection(
                     socket, access.usesTls() ? tls.createSocket(socket, Endpoints.HOST, port, true) : socket);
             connection.send(API_VERSIONS);
@@ -80,7 +82,9 @@ public final class Dialer {
 
     private void logIn(RawConnection connection, String mechanism) throws IOException {
         RawRequest handshake = new RawRequest(new SaslHandshakeRequestData().setMechanism(mechanism), 1);
-        Errors.forCode(connection.call(handshake, SaslHandshakeResponseData.class).errorCode())
+        Errors.forCode(connection
+                        .call(handshake, SaslHandshakeResponseData.class)
+                        .errorCode())
                 .maybeThrow();
         SaslClient client =
                 Sasl.createSaslClient(new String[] {mechanism}, null, "kafka", Endpoints.HOST, Map.of(), this::answer);

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
  * @param authority the certificate that signed the brokers', as PEM
  * @param password of {@link #USER}
  */
-public record Endpoints(Map<Access, List<Integer>> ports, List<Integer> metricsPorts, String authority, String password) {
+public record Endpoints(
+        Map<Access, List<Integer>> ports, List<Integer> metricsPorts, String authority, String password) {
     public static final String HOST = "127.0.0.1";
     public static final String USER = "load";
 

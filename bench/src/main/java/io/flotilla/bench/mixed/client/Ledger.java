@@ -62,7 +62,9 @@ public final class Ledger {
             if (key != NOT_COMPACTED) {
                 missing.remove(key);
             }
-            if (!isDone() && expected.get(next).offset() == offset && expected.get(next).checksum() == checksum) {
+            if (!isDone()
+                    && expected.get(next).offset() == offset
+                    && expected.get(next).checksum() == checksum) {
                 next++;
             }
         }
@@ -74,7 +76,9 @@ public final class Ledger {
 
         /** The entries that were not found unchanged, except those that a later record of their key replaces. */
         public long lost() {
-            return expected.size() - next + missing.values().stream().mapToLong(Integer::longValue).sum();
+            return expected.size()
+                    - next
+                    + missing.values().stream().mapToLong(Integer::longValue).sum();
         }
     }
 }

@@ -62,7 +62,10 @@ public final class RawRequest {
                                 .setPartitionMaxBytes(PARTITION_FETCH_BYTES))
                         .toList());
         return new RawRequest(
-                new FetchRequestData().setMaxWaitMs(FETCH_WAIT_MS).setMinBytes(1).setTopics(List.of(wanted)),
+                new FetchRequestData()
+                        .setMaxWaitMs(FETCH_WAIT_MS)
+                        .setMinBytes(1)
+                        .setTopics(List.of(wanted)),
                 FETCH_VERSION);
     }
 

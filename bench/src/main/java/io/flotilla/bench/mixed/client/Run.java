@@ -37,6 +37,7 @@ public final class Run {
     private final Tally errors = new Tally();
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
     private volatile long startNanos = System.nanoTime();
+    private volatile boolean begun;
 
     public Run(Endpoints endpoints, int seconds) throws IOException, GeneralSecurityException {
         this.endpoints = endpoints;
@@ -59,9 +60,10 @@ public final class Run {
     /** Sets the clock to 0. */
     public void begin() {
         startNanos = System.nanoTime();
+        begun = true;
     }
 
-    /** The seconds since {@link #begin}. */
+    /** The seconds since {@link #begin}, or before that since construction. */
     public double now() {
         return (System.nanoTime() - startNanos) / NANOS_PER_SECOND;
     }
@@ -72,7 +74,7 @@ public final class Run {
     }
 
     public boolean isOver() {
-        return now() >= seconds;
+        return begun && now() >= seconds;
     }
 
     /** Sleeps until this second or the end, and returns whether the run goes on. */
