@@ -96,6 +96,14 @@ public final class Programs {
         return run(type.getSimpleName(), ownCommand(type, arguments), timeoutSeconds);
     }
 
+    /** The same with further options for the JVM. */
+    public String ownProgram(List<String> options, Class<?> type, int timeoutSeconds, Object... arguments)
+            throws IOException {
+        List<String> command = ownCommand(type, arguments);
+        command.addAll(1, options);
+        return run(type.getSimpleName(), command, timeoutSeconds);
+    }
+
     List<String> ownCommand(Class<?> type, Object... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 installation.java().toString(),

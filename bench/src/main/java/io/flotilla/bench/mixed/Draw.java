@@ -70,7 +70,7 @@ final class Draw {
     /** Large records, whose client also writes short ones to another topic. */
     private Application uploads() {
         int bytes = between(200_000, 800_000);
-        int perSecond = between(7_000_000, 12_000_000) / bytes;
+        int perSecond = between(6_000_000, 9_000_000) / bytes;
         Batching batching = new Batching(16_384, oneOf(List.of(5, 20)), "none");
         Writers writers = new Writers(1, FOREVER, perSecond, bytes, batching, 1_000, 1, 0, 3 * between(1, 10));
         Readers readers = new Readers(1, oneOf(List.of(Habit.TAIL, Habit.STALL)), protocol());
@@ -102,7 +102,7 @@ final class Draw {
 
     private Application services() {
         Access access = access();
-        int clients = between(maxClients(access) / 3, maxClients(access));
+        int clients = access.usesTls() ? between(50, 150) : between(1_000, 3_000);
         return new RestartingFleet(name("services"), access, between(5, 40), between(35, 60), clients);
     }
 
@@ -119,13 +119,13 @@ final class Draw {
     }
 
     private Application analysts() {
-        Access access = oneOf(List.of(Access.TLS, Access.TLS, Access.SCRAM, Access.PLAINTEXT));
+        Access access = oneOf(List.of(Access.TLS, Access.TLS, Access.TLS, Access.PLAINTEXT));
         return new StalledFleet(
                 name("analysts"), access, between(5, 30), between(maxClients(access) * 2 / 3, maxClients(access)));
     }
 
     private Application functions() {
-        return new OneShotProducers(name("functions"), access(), between(5, 15), between(30_000, 50_000));
+        return new OneShotProducers(name("functions"), access(), between(0, 10), between(30_000, 50_000));
     }
 
     // Light applications.
@@ -197,9 +197,13 @@ final class Draw {
         return oneOf(List.of(Access.PLAINTEXT, Access.PLAINTEXT, Access.TLS, Access.PLAIN, Access.SCRAM));
     }
 
-    /** A TLS handshake costs the clients as much CPU as the brokers. */
+    /** TLS and SCRAM cost the clients more CPU than the brokers. */
     private static int maxClients(Access access) {
-        return access.usesTls() ? 700 : 3_000;
+        return switch (access) {
+            case PLAINTEXT, PLAIN -> 3_000;
+            case TLS -> 700;
+            case SCRAM -> 200;
+        };
     }
 
     private String name(String kind) {

@@ -20,6 +20,16 @@ import java.util.Optional;
 final class Player {
     private static final int AUDIT_SECONDS = 120;
 
+    /** Only C2 encrypts with the processor's instructions. With its usual thresholds it would take a core for most of the run. */
+    private static final List<String> LOAD_OPTIONS = List.of(
+            "-Xms512m",
+            "-XX:+UseParallelGC",
+            "-XX:Tier3DelayOn=1",
+            "-XX:Tier4InvocationThreshold=50000",
+            "-XX:Tier4MinInvocationThreshold=20000",
+            "-XX:Tier4CompileThreshold=100000",
+            "-XX:Tier4BackEdgeThreshold=200000");
+
     private final ObjectMapper json = new ObjectMapper();
     private final Programs programs;
     private final Listeners listeners;
@@ -63,7 +73,7 @@ final class Player {
         Path outcome = programs.directory().resolve("outcome.json");
         json.writeValue(endpoints.toFile(), listeners.endpoints(cluster));
         int limit = MixedLoad.SET_UP_SECONDS + seconds + (int) Run.GRACE.toSeconds() + AUDIT_SECONDS;
-        programs.ownProgram(MixedLoad.class, limit, plan.seed(), seconds, endpoints, outcome);
+        programs.ownProgram(LOAD_OPTIONS, MixedLoad.class, limit, plan.seed(), seconds, endpoints, outcome);
         return json.readValue(outcome.toFile(), Outcome.class);
     }
 }

@@ -18,11 +18,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Many clients with one raw connection each, which act together. A client that fails reports its error and drops out. */
 final class Fleet implements AutoCloseable {
-    private static final int MAX_THREADS = 128;
+    /** Enough, because the sockets' buffers take what a client sends. More would starve the other applications' threads. */
+    private static final int THREADS = 16;
+
+    private static final int CONNECTING_THREADS = 3;
 
     /** What each client does; they count from 0. Runs on several threads at once. */
     interface Action {
         void take(int client, RawConnection connection) throws IOException;
+    }
+
+    private interface Dial {
+        RawConnection open(int client) throws IOException;
     }
 
     private interface Step {
@@ -40,25 +47,37 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Connects all clients at once, or as many as connect before the run is over.
+     * Connects the clients a few at a time, or as many as connect before the run is over.
      *
      * @param broker of each client
      */
     static Fleet connect(Run run, String name, Access access, int clients, IntUnaryOperator broker)
             throws InterruptedException {
         Fleet fleet = new Fleet(run, name, clients);
-        fleet.inParallel(client -> {
+        fleet.dial(CONNECTING_THREADS, client -> run.dialer().connect(access, broker.applyAsInt(client)));
+        return fleet;
+    }
+
+    /** The same for processes that start together. */
+    static Fleet start(Run run, String name, Access access, int clients, IntUnaryOperator broker)
+            throws InterruptedException {
+        Fleet fleet = new Fleet(run, name, clients);
+        fleet.dial(THREADS, client -> run.dialer().connectAsNewProcess(access, broker.applyAsInt(client)));
+        return fleet;
+    }
+
+    private void dial(int threads, Dial dial) throws InterruptedException {
+        inParallel(threads, client -> {
             if (!run.isOver()) {
-                fleet.connections.set(client, run.dialer().connect(access, broker.applyAsInt(client)));
+                connections.set(client, dial.open(client));
                 run.count(name, "connected", 1);
             }
         });
-        return fleet;
     }
 
     /** Returns when every client has taken the action. */
     void each(Action action) throws InterruptedException {
-        inParallel(client -> {
+        inParallel(THREADS, client -> {
             RawConnection connection = connections.get(client);
             if (connection != null) {
                 action.take(client, connection);
@@ -66,10 +85,10 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    private void inParallel(Step step) throws InterruptedException {
+    private void inParallel(int maxThreads, Step step) throws InterruptedException {
         AtomicInteger next = new AtomicInteger();
         List<Thread> threads = new ArrayList<>();
-        while (threads.size() < Math.min(MAX_THREADS, connections.length())) {
+        while (threads.size() < Math.min(maxThreads, connections.length())) {
             threads.add(run.spawn(name, () -> {
                 for (int client = next.getAndIncrement();
                         client < connections.length();

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -28,13 +29,17 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * producer.id.expiration.ms}, so that a day's expiry happens within the run. The producers share a few connections.
  */
 public record OneShotProducers(String name, Access access, int atPercent, int producers) implements Application {
-    private static final int CONNECTIONS = 16;
-    private static final int IN_FLIGHT = 50;
+    private static final int CONNECTIONS = 8;
+    private static final int IN_FLIGHT = 100;
+    private static final int ID_SECONDS = 15;
 
     /** Producers that have not written by then never do, so that the others expire before the end. */
-    private static final int LAST_WRITE_PERCENT = 60;
+    private static final int LAST_WRITE_PERCENT = 65;
 
     private static final int EXPIRATION_PERCENT = 25;
+
+    /** Flotilla notices within this time that producers have expired. */
+    private static final int EXPIRY_CHECK_SECONDS = 6;
 
     private static final RawRequest INIT = new RawRequest(
             new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(Integer.MAX_VALUE), 4);
@@ -50,18 +55,22 @@ public record OneShotProducers(String name, Access access, int atPercent, int pr
         return List.of(new Topic(name, 1, Audit.Unit.BATCH));
     }
 
+    /** Gets the ids beforehand. They are then consecutive, as where these producers are most of a broker's. */
     @Override
-    public Run.Task prepare(Run run) {
+    public Run.Task prepare(Run run) throws IOException, InterruptedException {
+        int leader = run.partitionsByLeader(name).keySet().iterator().next();
+        Queue<Long> ids = new PriorityBlockingQueue<>();
+        double deadline = run.now() + ID_SECONDS;
+        try (Fleet fleet = Fleet.connect(run, name, Access.PLAINTEXT, CONNECTIONS, client -> leader)) {
+            fleet.each((client, connection) -> {
+                while (ids.size() < producers && run.now() < deadline) {
+                    requestIds(fleet, connection, ids);
+                }
+            });
+        }
         return () -> {
             run.sleepUntil(run.at(atPercent));
-            int leader = run.partitionsByLeader(name).keySet().iterator().next();
-            Queue<Long> ids = new PriorityBlockingQueue<>();
             try (Fleet fleet = Fleet.connect(run, name, access, CONNECTIONS, client -> leader)) {
-                fleet.each((client, connection) -> {
-                    while (ids.size() < producers && run.now() < run.at(LAST_WRITE_PERCENT / 2)) {
-                        requestIds(fleet, connection, ids);
-                    }
-                });
                 fleet.each((client, connection) -> {
                     while (!ids.isEmpty() && run.now() < run.at(LAST_WRITE_PERCENT)) {
                         write(fleet, connection, ids);
@@ -70,6 +79,7 @@ public record OneShotProducers(String name, Access access, int atPercent, int pr
             }
             run.sleepUntil(run.now() + run.at(EXPIRATION_PERCENT));
             lowerExpiration(run);
+            TimeUnit.SECONDS.sleep(EXPIRY_CHECK_SECONDS);
         };
     }
 

@@ -12,6 +12,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.security.auth.callback.Callback;
@@ -57,8 +58,17 @@ public final class Dialer {
         ScramSaslClientProvider.initialize();
     }
 
-    /** Blocks until the connection is ready for requests. Brokers count from 1. */
+    /** Blocks until the connection is ready for requests. Brokers count from 1. It resumes a TLS session, which costs little CPU. */
     public RawConnection connect(Access access, int broker) throws IOException {
+        return connect(access, broker, "TLSv1.2");
+    }
+
+    /** The same with a key exchange for every connection, as a new process has. */
+    public RawConnection connectAsNewProcess(Access access, int broker) throws IOException {
+        return connect(access, broker, "TLSv1.3");
+    }
+
+    private RawConnection connect(Access access, int broker, String tlsVersion) throws IOException {
         int port = endpoints.port(access, broker);
         Socket socket = new Socket();
         try {
@@ -67,7 +77,7 @@ public final class Dialer {
             socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
             RawConnection connection = new RawConnection(
-                    socket, access.usesTls() ? tls.createSocket(socket, Endpoints.HOST, port, true) : socket);
+                    socket, access.usesTls() ? secure(socket, tlsVersion) : socket);
             connection.send(API_VERSIONS);
             connection.skipResponse();
             if (!access.mechanism().isEmpty()) {
@@ -78,6 +88,12 @@ public final class Dialer {
             socket.close();
             throw e;
         }
+    }
+
+    private Socket secure(Socket transport, String version) throws IOException {
+        SSLSocket socket = (SSLSocket) tls.createSocket(transport, Endpoints.HOST, transport.getPort(), true);
+        socket.setEnabledProtocols(new String[] {version});
+        return socket;
     }
 
     private void logIn(RawConnection connection, String mechanism) throws IOException {
