@@ -76,8 +76,8 @@ public final class Dialer {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
-            RawConnection connection = new RawConnection(
-                    socket, access.usesTls() ? secure(socket, tlsVersion) : socket);
+            RawConnection connection =
+                    new RawConnection(socket, access.usesTls() ? secure(socket, tlsVersion) : socket);
             connection.send(API_VERSIONS);
             connection.skipResponse();
             if (!access.mechanism().isEmpty()) {
