@@ -148,10 +148,17 @@ final class Tenure<S extends StateMachine> {
     <R> CompletableFuture<R> read(Function<? super S, Outcome<R>> command) {
         return CompletableFuture.supplyAsync(partition::confirm, partition.loop()::dispatch)
                 .thenCompose(Function.identity())
-                .thenCompose(confirmed -> confirmed
-                        ? submit(command)
-                        : CompletableFuture.failedFuture(
-                                new NotLeaderException("perhaps no longer the leader of " + name)));
+                .thenComposeAsync(
+                        confirmed -> confirmed
+                                ? submit(command)
+                                : CompletableFuture.failedFuture(
+                                        new NotLeaderException("perhaps no longer the leader of " + name)),
+                        this::runRead);
+    }
+
+    /** One confirmation releases all reads that waited for it, and each may list thousands of groups. */
+    private void runRead(Runnable read) {
+        partition.loop().dispatch(() -> partition.loop().runForClient(Tenure.class, read));
     }
 
     /** The machine is over: everybody who waits is told why. */

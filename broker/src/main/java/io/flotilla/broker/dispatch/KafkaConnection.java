@@ -5,6 +5,7 @@ import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.request.ApiVersionsHandler;
 import io.flotilla.broker.request.RequestContext;
@@ -298,9 +299,20 @@ final class KafkaConnection implements ConnectionHandler {
         } else if (request == null) {
             answerLarge(exchange, context, body);
         } else {
-            dispatcher.answer(exchange.route(), context, request, body).whenComplete((reply, failure) -> connection
-                    .loop()
-                    .dispatch(() -> finish(exchange, steer(exchange, context, reply), failure)));
+            dispatcher
+                    .answer(exchange.route(), context, request, body)
+                    .whenComplete((reply, failure) ->
+                            dispatch(exchange, () -> finish(exchange, steer(exchange, context, reply), failure)));
+        }
+    }
+
+    /** Another loop may answer a fleet faster than this one can encode the responses. */
+    private void dispatch(Exchange exchange, Runnable step) {
+        EventLoop loop = connection.loop();
+        if (peer || loop.inEventLoop()) {
+            loop.dispatch(step);
+        } else {
+            loop.execute(() -> loop.runForClient(exchange.route().api(), step));
         }
     }
 
@@ -380,7 +392,8 @@ final class KafkaConnection implements ConnectionHandler {
         if (isIdle() && !waiting.isEmpty()) {
             // In a turn of its own: this may run inside a partition's commit, which the next request must see
             // completed.
-            connection.loop().execute(this::startWaiting);
+            EventLoop loop = connection.loop();
+            loop.execute(() -> loop.runForClient(KafkaConnection.class, this::startWaiting));
         }
         if (failure != null) {
             abandon(failure);

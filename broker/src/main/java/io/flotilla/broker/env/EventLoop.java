@@ -28,6 +28,16 @@ public interface EventLoop extends LazyExecutor {
         }
     }
 
+    /**
+     * Runs a step of a client's request at once, or in a later pass if clients have used their share of this one. For steps that a
+     * fleet of clients can cause together, and that other tasks may overtake. Call on this loop.
+     *
+     * @param kind one of a few constants. Kinds share the time equally, and the steps of one kind keep their order
+     */
+    default void runForClient(Object kind, Runnable step) {
+        step.run();
+    }
+
     /** Starts asynchronous work in a task of this loop. The result fails if the work throws. */
     default <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
         return CompletableFuture.supplyAsync(work, this).thenCompose(started -> started);

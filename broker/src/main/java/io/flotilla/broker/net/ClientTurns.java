@@ -32,7 +32,7 @@ final class ClientTurns {
 
     private final LongSupplier nanoTime;
     private final Executor runner;
-    private final Map<Integer, Kind> kinds = new HashMap<>();
+    private final Map<Object, Kind> kinds = new HashMap<>();
 
     /** The kinds that have turns, except the one that is running. */
     private final Queue<Kind> waiting = new PriorityQueue<>(Comparator.comparingLong(kind -> kind.usedNanos));
@@ -88,7 +88,7 @@ final class ClientTurns {
         return now - endNanos < 0;
     }
 
-    void add(int kindOfWork, Runnable turn) {
+    void add(Object kindOfWork, Runnable turn) {
         Kind kind = kinds.computeIfAbsent(kindOfWork, first -> new Kind());
         if (kind.turns.isEmpty()) {
             kind.usedNanos = Math.max(kind.usedNanos, floorNanos);

@@ -58,7 +58,7 @@ final class NettyFairLoop extends SingleThreadIoEventLoop {
         while (isShuttingDown() && turns.hasWaiting()) {
             turns.runSlice();
         }
-        return super.confirmShutdown();
+        return super.confirmShutdown() && !turns.hasWaiting();
     }
 
     @Override

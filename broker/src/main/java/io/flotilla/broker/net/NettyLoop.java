@@ -45,6 +45,15 @@ final class NettyLoop implements EventLoop {
     }
 
     @Override
+    public void runForClient(Object kind, Runnable step) {
+        if (netty instanceof NettyFairLoop fair && !fair.turns().mayRun()) {
+            fair.turns().add(kind, step);
+        } else {
+            step.run();
+        }
+    }
+
+    @Override
     public Timer schedule(Runnable task, long delayMs) {
         Future<?> scheduled = netty.schedule(task, delayMs, TimeUnit.MILLISECONDS);
         return () -> scheduled.cancel(false);

@@ -3,6 +3,7 @@ package io.flotilla.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.Connection;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.testing.Await;
@@ -19,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -76,8 +79,13 @@ class BusyLoopTest extends NettyNetworkFixture {
     }
 
     private void handle(String name, ByteBuf frame) {
-        long end = System.nanoTime() + (frame.readShort() == COSTLY ? ClientTurns.SLICE_NANOS : 0);
+        short cost = frame.readShort();
         frame.release();
+        work(name, cost);
+    }
+
+    private void work(String name, short cost) {
+        long end = System.nanoTime() + (cost == COSTLY ? ClientTurns.SLICE_NANOS : 0);
         while (System.nanoTime() < end) {
             LockSupport.parkNanos(end - System.nanoTime());
         }
@@ -119,6 +127,22 @@ class BusyLoopTest extends NettyNetworkFixture {
 
         Await.until("all is done", () -> events.size() == FLEET + 3);
         assertThat(events.subList(0, FLEET / 2)).contains("timer", "broker", "quiet");
+    }
+
+    @Test
+    void stepsThatOneEventReleasesForAFleetTakeTurnsInOrder() {
+        scheduler = new NettyScheduler(1, 1);
+        EventLoop loop = scheduler.loop(0);
+        List<String> steps =
+                IntStream.range(0, FLEET).mapToObj(i -> "step " + i).toList();
+        loop.execute(() -> {
+            steps.forEach(step -> loop.runForClient("fleet", () -> work(step, COSTLY)));
+            loop.schedule(() -> events.add("timer"), 1);
+        });
+
+        Await.until("all is done", () -> events.size() == FLEET + 1);
+        assertThat(events.subList(0, FLEET / 2)).contains("timer");
+        assertThat(events).containsSubsequence(steps);
     }
 
     @ParameterizedTest

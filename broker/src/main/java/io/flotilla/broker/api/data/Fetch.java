@@ -168,7 +168,7 @@ final class Fetch {
     /** Hands the fetch over to a task. The caller must not touch it afterwards. */
     private void continueOn(EventLoop next, Runnable step) {
         loop = next;
-        next.execute(() -> Steps.take(done, step));
+        next.execute(() -> next.runForClient(Fetch.class, () -> Steps.take(done, step)));
     }
 
     private void nextPass() {
