@@ -20,7 +20,7 @@ public final class LongTasks {
     }
 
     private static Executor oneByOne(EventLoop loop) {
-        Executor limited = new LimitedExecutor(loop, 1);
+        Executor limited = new LimitedExecutor(step -> loop.execute(() -> loop.runForClient(LongTasks.class, step)), 1);
         return task -> loop.execute(() -> limited.execute(task));
     }
 }
