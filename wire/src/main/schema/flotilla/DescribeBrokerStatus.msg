@@ -42,3 +42,4 @@ response
     count        int32
     bytes        int64
     largest      []string    # the directory names of the five largest, in that order
+  recoveredAfterRestore int32 tag 20   # the partitions that it had continue from their most complete copies; 0 after a day

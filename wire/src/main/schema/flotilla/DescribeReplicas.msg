@@ -61,6 +61,7 @@ response
     txnAgeMs         int64    = -1 tag 4
     storeProblem     string?  = null tag 5   # why the broker cannot use the object store, if the partition is tiered
     electionCause    string?  = null tag 10  # why it was elected, or has no leader; null if it follows one
+    rolledBack       bool tag 11     # it is forgetful only because its directory was rolled back
   omitted            int32 tag 0     # how many replicas a brief answer leaves out
   clusterId          string? = null tag 40   # null until it has joined one
   foreignCallers     []ForeignCaller tag 41  # brokers of other clusters that keep calling it
@@ -68,3 +69,4 @@ response
     clusterId        string
     foundingId       string?
   foundingId         string? = null tag 42   # see ClusterIdRecord
+  linkedPeers        []int32 tag 43          # those to which its link was up before it described the replicas, so it had checked their stamps

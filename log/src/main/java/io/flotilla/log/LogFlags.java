@@ -42,8 +42,14 @@ public final class LogFlags {
         return flags.contains(LogFlag.OUTDATED);
     }
 
+    /** Whether the replica lost its vote because its directory was rolled back. Survives restarts. */
+    public boolean isRolledBack() {
+        return flags.contains(LogFlag.ROLLED_BACK);
+    }
+
     /** The group counts on this log again, as it is. */
     public void takenIn() {
+        unset(LogFlag.ROLLED_BACK);
         unset(LogFlag.OUTDATED);
     }
 

@@ -1,5 +1,6 @@
 package io.flotilla.broker.lifecycle;
 
+import io.flotilla.broker.lifecycle.Voting.Decision;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.log.dir.LogDirectory;
@@ -29,17 +30,16 @@ record Beginning(int nodeId, long lostUntil, long rolledBackUntil, Collection<UU
                 nodeId, Math.max(image.diskLostAt(nodeId), deletedUntil), rolledBackUntil, image.directories(nodeId));
     }
 
-    /**
-     * What it takes for its group. One that has been there since the partition's beginning knows the others. Any other may have been
-     * there before and have lost what it knew, or is new to a group that has seen change: it knows nobody until the leader
-     * tells it.
-     */
+    private Decision decide(Assignment assignment) {
+        return Voting.decide(nodeId, new Voting.NoLog(assignment, lostUntil, rolledBackUntil));
+    }
+
+    /** A replica that votes starts with the founders. Any other knows nobody until the leader tells it. */
     Configuration members(Assignment assignment) {
-        Assignment.Founding founding = assignment.founding();
-        boolean mayBeRolledBack = founding.offset() <= rolledBackUntil && !assignment.isFoundingPair();
-        return founding.faithful().contains(nodeId) && lostUntil < founding.offset() && !mayBeRolledBack
-                ? Configuration.of(
-                        founding.replicas().stream().mapToInt(Integer::intValue).toArray())
+        return decide(assignment).votes()
+                ? Configuration.of(assignment.founding().replicas().stream()
+                        .mapToInt(Integer::intValue)
+                        .toArray())
                 : Configuration.NONE;
     }
 
@@ -50,7 +50,10 @@ record Beginning(int nodeId, long lostUntil, long rolledBackUntil, Collection<UU
         return new JoiningTerms(
                 members(assignment),
                 assignment.isOnlyOn(nodeId),
-                new RaftGroup.Options(internal, false, first, preferred));
+                false,
+                new RaftGroup.Options(internal, false, first, preferred),
+                null,
+                decide(assignment) == Decision.ROLLED_BACK);
     }
 
     /** Why a replica is not to be opened now, for people; null if it is. */

@@ -3,6 +3,7 @@ package io.flotilla.broker.lifecycle;
 import static io.flotilla.raft.core.HardState.FORGOTTEN;
 
 import io.flotilla.broker.env.LogBursts;
+import io.flotilla.broker.lifecycle.Voting.Decision;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -191,6 +192,15 @@ public final class FoundLogs {
         }
     }
 
+    /** Like {@link #setAside}, but frees the log's space. */
+    static void discard(LogDirectory directory, LogId found, String why) {
+        try {
+            directory.logs().discard(found, why);
+        } catch (IOException e) {
+            fail(directory, found.directoryName() + " cannot be removed", e);
+        }
+    }
+
     /** @throws UncheckedIOException when that has not come to its end, because no files can be opened or there is no room */
     static void delete(LogDirectory directory, LogId logId, String why, LogBursts logBursts) {
         try {
@@ -216,12 +226,16 @@ public final class FoundLogs {
             try {
                 if (isMetadata(log)) {
                     continue;
-                } else if (!wasAlone(directory, lastSince, log)) {
-                    count++;
-                    directory.logs().report(log, LossEvidence.OUTDATED_DIRECTORY);
-                } else if (hasGoneOnElsewhere(directory, lastSince, log)) {
-                    forgetVotes(directory, log);
                 }
+                UUID source = LogMove.movedFrom(directory, log);
+                Decision decision = Voting.decide(
+                        nodeId,
+                        new Voting.Returned(
+                                assignment(log),
+                                image.directoryInUseUntil(nodeId, id(directory), lastSince),
+                                source != null && !directories.workingIds().contains(source)));
+                store(decision, directory, log);
+                count += decision == Decision.OUTDATED ? 1 : 0;
             } catch (IOException e) {
                 fail(directory, "failed to record that " + log.directoryName() + " may be out of date", e);
                 return;
@@ -236,32 +250,18 @@ public final class FoundLogs {
         }
     }
 
-    /**
-     * Whether the replica here was the only one when its directory left, or is again, and nobody was asked to join it before that. Who was asked
-     * later cannot have joined: nobody else could lead, and nobody else has what this log holds.
-     */
-    private boolean wasAlone(LogDirectory directory, long lastSince, LogId log) {
-        Assignment.Reached reached = assignment(log).reached();
-        return reached.replicas().equals(List.of(nodeId)) && inUseUntil(directory, lastSince) <= reached.until();
-    }
-
-    private long inUseUntil(LogDirectory directory, long lastSince) {
-        return image.directoryInUseUntil(nodeId, id(directory), lastSince);
-    }
-
-    /**
-     * Whether the only replica of a partition has gone on with another log, in a directory that is not here. Mostly it has not: it is not made
-     * anew, so nobody else has what this log holds. Otherwise metadata has been told since this directory left
-     * ({@link OpeningOwner#noteGoingOn}), or there were other replicas until after that. If the only metadata is in the directory that is away,
-     * nothing tells.
-     */
-    private boolean hasGoneOnElsewhere(LogDirectory directory, long lastSince, LogId log) throws IOException {
-        UUID source = LogMove.movedFrom(directory, log);
-        if (source != null && !directories.workingIds().contains(source)) {
-            // This directory left before the move was over, so the replica stayed where it was.
-            return true;
+    private static void store(Decision decision, LogDirectory directory, LogId log) throws IOException {
+        if (decision == Decision.SUPERSEDED) {
+            forgetVotes(directory, log);
+        } else if (decision == Decision.ROLLED_BACK) {
+            directory.logs().report(log, LossEvidence.ROLLED_BACK_DIRECTORY);
+            if (directory.counter().metadataOffset() < 0) {
+                // Without a counter, the copy may also predate purge marks.
+                directory.logs().report(log, LossEvidence.OUTDATED_DIRECTORY);
+            }
+        } else if (!decision.votes()) {
+            directory.logs().report(log, LossEvidence.OUTDATED_DIRECTORY);
         }
-        return assignment(log).reached().offset() > inUseUntil(directory, lastSince);
     }
 
     /**
@@ -285,8 +285,8 @@ public final class FoundLogs {
     private void markRolledBackLogs(LogDirectory directory) {
         try {
             for (LogId log : directory.logs().list()) {
-                if (!isMetadata(log) && !keepsVote(directory, log)) {
-                    directory.logs().report(log, LossEvidence.OUTDATED_DIRECTORY);
+                if (!isMetadata(log)) {
+                    store(decideAfterRollback(directory, log), directory, log);
                 }
             }
             directory.counter().finishRollback(image.registeredAt(nodeId));
@@ -295,18 +295,18 @@ public final class FoundLogs {
         }
     }
 
-    /** One of two replicas does: the other has every committed entry, and can veto any leader. The log must know of that pair. */
-    private boolean keepsVote(LogDirectory directory, LogId log) {
+    private Decision decideAfterRollback(LogDirectory directory, LogId log) throws IOException {
         TopicInfo topic = image.topic(log.topicId());
-        if (topic == null
-                || !topic.hasPartition(log.partition())
-                || holders(log).size() > 1) {
-            return false;
+        if (topic == null || !topic.hasPartition(log.partition())) {
+            return Decision.OUTDATED; // A full disk has kept it from being removed.
         }
-        Assignment assignment = assignment(log);
-        return assignment.isFoundingPair()
-                || (assignment.isPair()
-                        && assignment.offset() <= directory.counter().metadataOffset());
+        return Voting.decide(
+                nodeId,
+                new Voting.RolledBack(
+                        assignment(log),
+                        directory.counter().metadataOffset(),
+                        holders(log).size() > 1,
+                        isForgetful(directory, log) && !directory.logs().isRolledBack(log)));
     }
 
     // ---- copies

@@ -18,11 +18,17 @@ import java.util.Collections;
  * @param acceptsLosses whether somebody has said that it is to go on without what is damaged, whoever else may have it
  * @param options how the group is to run
  * @param restored where the object store has the base of a restored partition; null for any other
+ * @param rolledBack whether a rollback explains it if the replica finds neither a log nor a term
  */
 record JoiningTerms(
-        Configuration members, boolean alone, boolean acceptsLosses, RaftGroup.Options options, Origin restored) {
+        Configuration members,
+        boolean alone,
+        boolean acceptsLosses,
+        RaftGroup.Options options,
+        Origin restored,
+        boolean rolledBack) {
     JoiningTerms(Configuration members, boolean alone, RaftGroup.Options options) {
-        this(members, alone, false, options, null);
+        this(members, alone, false, options, null, false);
     }
 
     /** Of the cluster metadata, with these voters if there is no log yet; none where they are to be learnt from a leader. */
@@ -39,17 +45,17 @@ record JoiningTerms(
 
     /** The same for one that may have been in the group before, and remembers nothing of it. */
     JoiningTerms knowingNobody() {
-        return new JoiningTerms(Configuration.NONE, alone, acceptsLosses, options, restored);
+        return new JoiningTerms(Configuration.NONE, alone, acceptsLosses, options, restored, false);
     }
 
     /** The same for a restored partition. */
     JoiningTerms restoredFrom(Origin base) {
-        return new JoiningTerms(members, alone, acceptsLosses, options, base);
+        return new JoiningTerms(members, alone, acceptsLosses, options, base, rolledBack);
     }
 
     /** The same, with leave to go on without what is damaged. */
     JoiningTerms acceptingLosses() {
-        return new JoiningTerms(members, alone, true, options, restored);
+        return new JoiningTerms(members, alone, true, options, restored, false);
     }
 
     /**

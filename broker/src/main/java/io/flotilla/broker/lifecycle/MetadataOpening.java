@@ -5,6 +5,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.raft.core.RecoveryTerms;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -51,7 +52,13 @@ final class MetadataOpening {
      * lost what it went by, or the others have put other entries in the place of its last ones.
      */
     boolean mayHaveKnownMore() {
-        return isNew || replica != null && replica.quorum().termAt(foundIndex) != foundTerm;
+        return isNew || replica != null && (replica.quorum().termAt(foundIndex) != foundTerm || isOfMixedSnapshots());
+    }
+
+    /** After a restore of most brokers, the metadata may show a move that the target's snapshot lacks. */
+    private boolean isOfMixedSnapshots() {
+        return replica.directory().counter().isRolledBack()
+                && RecoveryTerms.isRecoveryBetween(foundTerm, replica.term());
     }
 
     /** See {@link MetadataHistory#advance}. */

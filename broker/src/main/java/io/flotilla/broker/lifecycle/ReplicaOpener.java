@@ -5,6 +5,7 @@ import static io.flotilla.raft.core.HardState.FORGOTTEN;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.lifecycle.Voting.Decision;
 import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
@@ -24,6 +25,7 @@ import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.Remains;
 import io.flotilla.log.recovery.UnopenedLog;
 import io.flotilla.log.verdict.VoteFloor;
+import io.flotilla.log.verdict.VoteVerdict;
 import io.flotilla.raft.core.ConfigurationAt;
 import io.flotilla.raft.core.DurableState;
 import io.flotilla.raft.core.LostTail;
@@ -289,8 +291,14 @@ public final class ReplicaOpener {
                 && !id.equals(PartitionId.METADATA)) {
             reportOldLog(logId, directory);
         }
+        DurableState found = durableState(log, promised, terms.alone());
         Replica replica = new Replica(
                 id, logId.directoryName(), shard, log, directory, config, assignments, peers, rules.serving());
+        boolean isAbsentFromSnapshot = terms.rolledBack() && log.lastIndex() == 0 && promised.term() == 0;
+        if ((found.forgetful() || found.hardState().isForgetful())
+                && (log.flags().isRolledBack() || isAbsentFromSnapshot)) {
+            replica.markRolledBack();
+        }
         replica.start(
                 new RaftOptions(
                         nodeId,
@@ -299,7 +307,7 @@ public final class ReplicaOpener {
                         maxWindowBytes(),
                         rules.maxUnsettledBytes(),
                         leaseMs * 1_000_000L),
-                durableState(log, promised, isForgetful(log, terms.alone())),
+                found,
                 environment.random().newGenerator(),
                 rules.raft(),
                 terms.options(),
@@ -336,25 +344,19 @@ public final class ReplicaOpener {
                 logId.directoryName());
     }
 
-    /** Whether the log lost what others may count on; who is a group of its own has nobody to disappoint. */
-    private boolean isForgetful(PartitionLog log, boolean alone) {
-        if (log.flags().isForgetful() && alone && !log.flags().isShared() && isOnlyVoter(log)) {
+    private Decision decide(PartitionLog log, boolean alone, Configuration members) {
+        VoteVerdict verdict = log.flags().isForgetful() ? VoteVerdict.ABSTAIN : VoteVerdict.KEEP;
+        Decision decision = Voting.decide(
+                nodeId, new Voting.Opened(verdict, alone && !log.flags().isShared(), members));
+        if (decision == Decision.ONLY_REPLICA) {
             LOG.warn(
                     "{}: this is the only replica, so the records that it lost cannot be restored",
                     log.id().directoryName());
-            return false;
         }
-        return log.flags().isForgetful();
+        return decision;
     }
 
-    private boolean isOnlyVoter(PartitionLog log) {
-        List<io.flotilla.log.model.Configuration> configurations = log.configurations();
-        byte[] newest = configurations.get(configurations.size() - 1).bytes();
-        Configuration members = ConfigurationCodec.read(Unpooled.wrappedBuffer(newest));
-        return members.allVoters().size() == 1 && members.isVoter(nodeId);
-    }
-
-    private static DurableState durableState(PartitionLog log, HardState found, boolean lostEntries) {
+    private DurableState durableState(PartitionLog log, HardState found, boolean alone) {
         HardState state = found;
         if (found.term() < log.lastTerm()) {
             // Entries of a term can outlive the journal's word for it; who was voted for in it is then unknown, but its
@@ -365,9 +367,7 @@ public final class ReplicaOpener {
         List<ConfigurationAt> configurations = log.configurations().stream()
                 .map(at -> new ConfigurationAt(at.index(), ConfigurationCodec.read(Unpooled.wrappedBuffer(at.bytes()))))
                 .toList();
-        // A log that names no members replaces an earlier one, or has lost its first snapshot. Readmission names them.
-        boolean lacksMembers =
-                configurations.get(configurations.size() - 1).configuration().equals(Configuration.NONE);
+        Configuration members = configurations.get(configurations.size() - 1).configuration();
         long base = log.firstIndex() - 1;
         VoteFloor floor = log.flags().voteFloor();
         return new DurableState(
@@ -381,7 +381,7 @@ public final class ReplicaOpener {
                 log.lastIndex(),
                 log.committedIndex(),
                 configurations,
-                lostEntries || lacksMembers,
+                !decide(log, alone, members).votes(),
                 log.flags().isIncomplete(),
                 new LostTail(floor.term(), floor.index()));
     }

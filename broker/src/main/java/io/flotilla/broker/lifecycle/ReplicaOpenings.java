@@ -144,7 +144,7 @@ final class ReplicaOpenings {
     }
 
     private void opened(PartitionId id, Replica replica) {
-        replica.onBeginAnew(why -> loop.execute(() -> beginAnew(id, replica, why)));
+        replica.onBeginAnew((why, keepsFiles) -> loop.execute(() -> beginAnew(id, replica, why, keepsFiles)));
         replica.onFailedAlone(why -> loop.execute(() -> reopen(id, replica, why)));
         Wanted known = wanted.of(id);
         if (known != null) {
@@ -209,8 +209,8 @@ final class ReplicaOpenings {
         return opened;
     }
 
-    /** Sets a log aside that is of no use as it is; the replica copies all of it from the others. */
-    private void beginAnew(PartitionId id, Replica replica, String why) {
+    /** Sets aside or deletes a log that is of no use as it is; the replica copies all of it from the others. */
+    private void beginAnew(PartitionId id, Replica replica, String why, boolean keepsFiles) {
         if (id.equals(PartitionId.METADATA)) {
             metadataOpening.supersede(replica, why);
             return;
@@ -223,7 +223,13 @@ final class ReplicaOpenings {
         slots.remove(id);
         slots.open().remove(id);
         LogId logId = slot.logId();
-        slots.vacate(id, slot, Replica::close, () -> FoundLogs.setAside(slot.directory(), logId, why));
+        slots.vacate(id, slot, Replica::close, () -> {
+            if (keepsFiles) {
+                FoundLogs.setAside(slot.directory(), logId, why);
+            } else {
+                FoundLogs.discard(slot.directory(), logId, why);
+            }
+        });
         boolean internal = now.topic().internal();
         RaftGroup.Options options = new RaftGroup.Options(internal, false, FirstElection.AS_ALWAYS);
         var unused = open(id, logId, new Joining(new JoiningTerms(Configuration.NONE, false, options), now.config()));

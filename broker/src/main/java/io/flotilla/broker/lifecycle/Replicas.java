@@ -104,6 +104,13 @@ public final class Replicas {
         return open.values();
     }
 
+    /** The open replicas that a rollback has cost their votes. Any thread. */
+    public List<Replica> rolledBack() {
+        return directories.rolledBackUntil() < 0
+                ? List.of()
+                : open.values().stream().filter(Replica::isRolledBack).toList();
+    }
+
     /** The number of open replicas. Any thread. */
     public int count() {
         return open.size();

@@ -3,13 +3,12 @@ package io.flotilla.broker.lifecycle;
 import static io.flotilla.raft.core.HardState.FORGOTTEN;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.lifecycle.Voting.Decision;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.counter.DirectoryStamp;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.HardStateJournal;
-import io.flotilla.raft.core.RecoveryTerms;
-import io.flotilla.raft.quorum.NodeSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -63,7 +62,7 @@ public final class RollbackWatch {
         LOG.error(
                 "Log directory {} has been rolled back, as by the restore of a snapshot: broker {} has seen a later state of it."
                         + " Its replicas do not vote until their leaders readmit them, which is automatic. If you restored"
-                        + " most brokers, partitions get no leader; then run `flotilla partition recover --all`",
+                        + " most brokers, start them all: each partition then continues from its most complete copy",
                 directory.path(),
                 peer);
         if (logsOpen && stopReason == null) {
@@ -87,21 +86,19 @@ public final class RollbackWatch {
     }
 
     private void giveUpVote(Replica replica) {
-        NodeSet voters = replica.quorum().configuration().allVoters();
-        boolean isSoleVoter = voters.size() == 1
-                && voters.contains(replica.directory().identity().nodeId());
-        // Every majority of two voters includes both: abstaining would protect nothing, and leave no leader.
-        if (!isSoleVoter && configuredVoters <= 2 && voters.size() <= 2) {
-            return;
-        }
         HardStateJournal journal = replica.directory().journal();
         int term = journal.load(LogDirectories.METADATA.group()).term();
+        Decision decision = Voting.decide(
+                replica.directory().identity().nodeId(),
+                new Voting.RolledBackMetadata(replica.quorum().configuration().allVoters(), configuredVoters, term));
+        if (decision.votes()) {
+            return;
+        }
         metadataMarked = journal.save(LogDirectories.METADATA.group(), new HardState(term, FORGOTTEN), loop);
         replica.group().forget();
-        // A sole voter has elected itself already, so its outdated log would pass for the newest. After a forced
-        // recovery, it is.
-        boolean mayBeForced = configuredVoters > 1 && RecoveryTerms.isRecoveryBetween(0, term);
-        if (isSoleVoter && !mayBeForced) {
+        if (decision == Decision.ROLLED_BACK) {
+            replica.markRolledBack();
+        } else {
             stopReason =
                     "It is the only voter of the cluster metadata, and other brokers have a newer copy. Run `flotilla partition"
                             + " recover __cluster_metadata-0` with --bootstrap and another broker's address. Then add that broker"

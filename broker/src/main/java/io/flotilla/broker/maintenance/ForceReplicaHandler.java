@@ -15,6 +15,7 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Steps;
+import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.raft.core.RecoveryTerms;
@@ -32,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ForceReplica (32021), for {@code flotilla partition recover} alone: makes the replica here the only voter of its group, with what
+ * ForceReplica (32021), for {@code flotilla partition recover} and {@link RestoreRecovery}: makes the replica here the only voter of its group, with what
  * it has, or with nothing where nobody has anything. One that is damaged goes on with what comes before the damage. Unsafe, and for
  * people to decide; see {@link io.flotilla.raft.core.RaftCore#forceSoleVoter} and
  * {@link io.flotilla.raft.core.RaftCore#foundAnew}. The answer comes once the replica leads.
@@ -166,7 +167,9 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         boolean isEmptyMetadata = replica.id().equals(PartitionId.METADATA)
                 && replica.quorum().status().lastIndex() == 0;
         String obstacle = isEmptyMetadata ? obstacleToNewMetadata() : missingSnapshot(replica);
-        if (obstacle == null) {
+        if (obstacle == null && context.principal().equals(Principal.BROKER)) {
+            obstacle = continueAfterRestore(replica);
+        } else if (obstacle == null) {
             obstacle = replica.quorum().configuration().members().isEmpty()
                     ? foundAnew(context, replica)
                     : forceSoleVoter(context, replica);
@@ -224,6 +227,23 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
                                 .formatted(living)
                         + " itself, and restart it: it then replicates the metadata from there. If it does not become ready, try"
                         + " this again with -b and the other's address. Only if none has any metadata, stop them first";
+    }
+
+    /** A broker asks only once every replica has answered, so no copy has more. */
+    private String continueAfterRestore(Replica replica) {
+        int term = RecoveryTerms.next(replica.term(), clock.millis());
+        LOG.warn(
+                "{}: most replicas were restored from snapshots, and this one is the most complete. The partition continues at"
+                        + " offset {}, without the records that were written after the snapshots",
+                replica.name(),
+                replica.logEndOffset());
+        String obstacle = replica.quorum().configuration().members().isEmpty()
+                ? replica.group().foundAnew(term)
+                : replica.group().forceSoleVoter(term);
+        if (obstacle == null) {
+            replica.awaitMajorityOfVoters();
+        }
+        return obstacle;
     }
 
     /** Begins with nothing. */

@@ -108,7 +108,7 @@ final class Appender {
             done.accept(ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, shortage));
             return;
         }
-        ProduceResult tooFewReplicas = acks == Acks.ALL ? replica.minInSync().refusal() : null;
+        ProduceResult tooFewReplicas = replica.minInSync().refusal(acks, guard != null);
         if (tooFewReplicas != null) {
             batch.release();
             done.accept(tooFewReplicas);

@@ -104,6 +104,9 @@ final class GroupEvents implements GroupListener {
     public void committed(long commitIndex) {
         long firstIndex = log.firstIndex();
         log.committed(commitIndex);
+        if (replica.rolledBack && !replica.group().core().isForgetful()) {
+            replica.rolledBack = false;
+        }
         replica.publishPositions();
         if (role == Role.LEADER) {
             backlog.progressed();

@@ -1,6 +1,7 @@
 package io.flotilla.broker.replica;
 
 import io.flotilla.broker.config.Durability;
+import io.flotilla.broker.replica.produce.Acks;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.raft.host.RaftGroup;
 import io.flotilla.raft.quorum.NodeSet;
@@ -36,6 +37,9 @@ final class MinInSync {
 
     private boolean lagging;
 
+    /** See {@link Replica#awaitMajorityOfVoters}. */
+    private boolean awaitsVoters;
+
     MinInSync(Replica replica, Shard shard) {
         this.replica = replica;
         this.shard = shard;
@@ -58,10 +62,21 @@ final class MinInSync {
         changedNanos = shard.clock().nanoTime();
     }
 
-    /** Returns the answer for an {@code acks=all} batch that must not be appended, or null if it may be. */
+    void awaitMajorityOfVoters() {
+        awaitsVoters = true;
+    }
+
+    /** Returns the answer for a batch that must not be appended, or null if it may be. */
     @Nullable
-    ProduceResult refusal() {
-        if (!lacksReplicas()) {
+    ProduceResult refusal(Acks acks, boolean isFromProducer) {
+        awaitsVoters =
+                awaitsVoters && replica.group().core().configuration().voters().size() <= replicationFactor / 2;
+        if (awaitsVoters && isFromProducer) {
+            return ProduceResult.failed(
+                    ErrorCode.NOT_ENOUGH_REPLICAS,
+                    replica.name() + " waits for its replicas to rejoin after a restore");
+        }
+        if (acks != Acks.ALL || !lacksReplicas()) {
             return null;
         }
         return ProduceResult.failed(

@@ -76,7 +76,7 @@ public final class Replica extends ReplicaView {
     /** A bit for each {@link Duty} for which it is enlisted. */
     private int duties;
 
-    private volatile Consumer<String> beginAnew = why -> {};
+    private volatile Recreation beginAnew = (why, keepsFiles) -> {};
     private volatile Consumer<LogFailure> failedAlone = why -> {};
 
     /** @param name of the partition for people: {@code topic-N} */
@@ -329,8 +329,14 @@ public final class Replica extends ReplicaView {
         return onLoop(repair).isNeeded();
     }
 
-    /** What to do when the log is to be copied anew from the other replicas, given the reason. Any thread. */
-    public void onBeginAnew(Consumer<String> action) {
+    /** Replaces a replica with an empty one. */
+    public interface Recreation {
+        /** With {@code keepsFiles}, the old log stays as a stray. */
+        void start(String why, boolean keepsFiles);
+    }
+
+    /** What to do when the log is to be copied anew from the other replicas. Any thread. */
+    public void onBeginAnew(Recreation action) {
         beginAnew = action;
     }
 
@@ -341,7 +347,22 @@ public final class Replica extends ReplicaView {
 
     /** The log is of no use as it is, and the other replicas have all of it. */
     public void beginAnew(String why) {
-        beginAnew.accept(why);
+        beginAnew.start(why, true);
+    }
+
+    /** Like {@link #beginAnew}, for a log that its leader's continues. One from a snapshot is deleted, because the snapshot is its copy. */
+    void copyFromLeader(String why) {
+        beginAnew.start(why, !rolledBack);
+    }
+
+    /** See {@link #isRolledBack}. The replica must abstain. */
+    public void markRolledBack() {
+        rolledBack = true;
+    }
+
+    /** Refuses producers until a majority of the partition's replicas votes again, so that no record is acknowledged on one disk. */
+    public void awaitMajorityOfVoters() {
+        onLoop(minInSync).awaitMajorityOfVoters();
     }
 
     @Override

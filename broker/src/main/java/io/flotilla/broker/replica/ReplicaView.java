@@ -59,6 +59,9 @@ public abstract class ReplicaView implements LedPartition {
 
     volatile boolean closed;
 
+    /** See {@link #isRolledBack}. */
+    volatile boolean rolledBack;
+
     /** The {@link ReplicaWatch}es, which all wait for the next {@link #stateVersion}. */
     final Waiters watches = new Waiters();
 
@@ -243,6 +246,11 @@ public abstract class ReplicaView implements LedPartition {
     /** The topic's configuration. */
     public final TopicConfig config() {
         return config;
+    }
+
+    /** Whether the replica lost its vote because its directory was rolled back, and has seen no commit with a vote since. Any thread. */
+    public final boolean isRolledBack() {
+        return rolledBack;
     }
 
     /** What to answer where this replica cannot. */

@@ -23,7 +23,8 @@ final class Rereplication {
 
     /**
      * An outdated log may hold records that the other replicas deleted with tombstones that they have purged since. Once they have
-     * elected a leader without this replica, they need nothing from its log.
+     * elected a leader without this replica, they need nothing from its log. A log that is only rolled back is not outdated:
+     * it continues unless the purge marks show it to be {@linkplain #startAsStale stale}.
      */
     void startIfOutdated() {
         if (!replica.isElected()
@@ -42,7 +43,7 @@ final class Rereplication {
 
     /** The leader has purged tombstones or markers that this log lacks. */
     void startAsStale() {
-        replica.beginAnew("it may hold records whose tombstones or transaction markers the leader has purged,"
+        replica.copyFromLeader("it may hold records whose tombstones or transaction markers the leader has purged,"
                 + " so it is re-replicated");
     }
 
@@ -73,7 +74,7 @@ final class Rereplication {
             recoveries.began(request.term());
         } else if ((log.manifest().isUsed() || replica.config().tiering().uploads())
                 && recoveries.isCrossedBy(log.lastTerm(), request.entries())) {
-            replica.beginAnew(
+            replica.copyFromLeader(
                     "its manifest may differ from the leader's after an unsafe recovery, so it is re-replicated");
             return false;
         }

@@ -90,6 +90,15 @@ final class BrokerChecks {
                         + decommission;
     }
 
+    static Stream<Finding> restored(ClusterState cluster) {
+        int partitions = cluster.brokers().stream()
+                .mapToInt(broker -> broker.status().recoveredAfterRestore())
+                .sum();
+        String message = "Brokers were restored from snapshots. %s from the most complete copy, without later records"
+                .formatted(partitions == 1 ? "1 partition continues" : partitions + " partitions continue");
+        return partitions == 0 ? Stream.empty() : Stream.of(new Finding(Kind.RESTORED_FROM_SNAPSHOTS, message));
+    }
+
     static Stream<Finding> pausedCleanup(ClusterState cluster) {
         return cluster.brokers().stream().anyMatch(broker -> broker.status().cleanupPaused())
                 ? Stream.of(new Finding(Kind.CLEANUP_PAUSED, "Retention and compaction are paused, so the disks fill"))

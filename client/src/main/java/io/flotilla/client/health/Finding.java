@@ -101,6 +101,10 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BROKER_BLOCKED(Severity.WARNING, "See docs/operate/balancing.md."),
         NOT_CHECKED(Severity.WARNING, "Try again. The check must reach every broker and describe every topic."),
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
+        RESTORED_FROM_SNAPSHOTS(
+                Severity.INFO,
+                "Restart the clients, because new records reuse the lost offsets. The brokers' logs name each partition's offset;"
+                        + " see docs/operate/recovery.md."),
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         DISK_FORECAST(Severity.INFO, "Unless retention begins to delete by then, shorten it or add space."),

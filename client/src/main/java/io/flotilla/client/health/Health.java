@@ -25,6 +25,7 @@ public record Health(List<Finding> findings) {
             DiskChecks::disks,
             DiskChecks::strayLogs,
             DiskChecks::slowDisks,
+            BrokerChecks::restored,
             BrokerChecks::pausedCleanup,
             BrokerChecks::pausedGroups,
             BrokerChecks::memory,

@@ -76,7 +76,7 @@ record VolumeRollback(ProcessCluster cluster, int broker) implements Fault {
         assertThat(cluster.logLines(broker, REPORT))
                 .as("rollbacks that broker %d noticed", broker)
                 .hasSizeGreaterThan(reports);
-        // The runbook's last step.
+        // Older releases copy compacted logs again, and keep the old ones.
         DiskFaults.deleteEntries(cluster.data(broker), "*-stray");
     }
 }

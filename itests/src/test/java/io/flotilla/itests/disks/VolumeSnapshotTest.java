@@ -72,10 +72,13 @@ final class VolumeSnapshotTest {
                     () -> assertThat(cluster.logLines(id, ROLLED_BACK)).isNotEmpty());
         }
 
-        assertThat(new Cli(clients).out("partition recover --all --unsafe --yes"))
-                .contains("orders-0: broker 3 is the only voter now");
         cluster.awaitReady();
         assertThat(Clients.values(clients.consumeAll(ORDERS.topic()))).containsAll(written);
+
+        Cli cli = new Cli(clients);
+        cli.out("cluster config unset log.cleanup.paused");
+        Await.untilAsserted(
+                () -> assertThat(cli.out("cluster health")).contains("Brokers were restored from snapshots"));
     }
 
     /** Writes records until a broker has saved its counter four more times. */

@@ -237,11 +237,24 @@ public final class DirectoryLogs {
      * @return the log's new path
      */
     public Path setAside(LogId id, String why) throws IOException {
+        Path stray = retire(id, true);
+        LOG.warn("{} in {}: {}; kept as {}", id.directoryName(), directory.path(), why, stray.getFileName());
+        return stray;
+    }
+
+    /** Like {@link #setAside}, but frees the space, for a log whose committed entries the group's leader has. */
+    public void discard(LogId id, String why) throws IOException {
+        removals.add(retire(id, false));
+        LOG.warn("{} in {}: {}", id.directoryName(), directory.path(), why);
+    }
+
+    private Path retire(LogId id, boolean keepsFiles) throws IOException {
         beforeChange(id);
         if (isForeign(id)) {
             throw new IOException(filesOf(id).directory() + " belongs to another topic");
         }
-        Path stray = directory.strays().add(filesOf(id));
+        Path retired =
+                keepsFiles ? directory.strays().add(filesOf(id)) : filesOf(id).retire(LogFiles.DELETE);
         inventory.remove(id);
         open.setAside(id);
         HardStateJournal journal = directory.journal();
@@ -249,8 +262,7 @@ public final class DirectoryLogs {
             journal.forgetCommitted(id.group());
         }
         stop.recovered(id);
-        LOG.warn("{} in {}: {}; kept as {}", id.directoryName(), directory.path(), why, stray.getFileName());
-        return stray;
+        return retired;
     }
 
     /** Reports that a closed log's replica may have lost votes or entries, and stores the verdict durably. */
@@ -262,6 +274,11 @@ public final class DirectoryLogs {
     /** Whether the log's files say that its replica abstains. The journal may record lost state too. */
     public boolean isForgetful(LogId id) throws IOException {
         return filesOf(id).has(LogFlag.FORGETFUL);
+    }
+
+    /** Whether the log's files say that a rollback cost its replica the vote. */
+    public boolean isRolledBack(LogId id) throws IOException {
+        return filesOf(id).has(LogFlag.ROLLED_BACK);
     }
 
     /** Records durably that the log's group has other voters. The log may be open. */

@@ -13,6 +13,11 @@ public enum LogFlag {
      * the replica in anew.
      */
     OUTDATED("outdated"),
+    /**
+     * The replica is {@link #FORGETFUL} because its directory is an older copy of itself. Set until the group has readmitted it. Older
+     * releases ignore the file.
+     */
+    ROLLED_BACK("rolled-back"),
     /** Entries are acknowledged before they are synced. Set before the first is, and unset when none is left. */
     WRITE_CACHING("write-caching"),
     /** Acknowledged entries may be missing from the end, but term and vote are intact. The file holds the vote floor. */

@@ -21,6 +21,7 @@ public interface KeepOrAbstain {
                     LOST_REDO_JOURNAL,
                     LOST_VOTE_JOURNAL,
                     OUTDATED_DIRECTORY,
+                    ROLLED_BACK_DIRECTORY,
                     ACCEPTED_LOSS -> VoteVerdict.ABSTAIN;
         };
     }
@@ -33,7 +34,11 @@ public interface KeepOrAbstain {
     /** Like {@link #report(LogFiles, LossEvidence)}, for a loss whose last batch is known. An earlier, stricter verdict stays in force. */
     default void report(LogFiles log, LossEvidence evidence, VoteFloor floor) throws IOException {
         VoteVerdict verdict = judge(evidence);
-        if (verdict == VoteVerdict.ABSTAIN) {
+        if (verdict == VoteVerdict.ABSTAIN && evidence == LossEvidence.ROLLED_BACK_DIRECTORY) {
+            // The cause comes first, or a crash would leave what looks like another loss.
+            log.set(LogFlag.ROLLED_BACK, true);
+            log.set(LogFlag.FORGETFUL, true);
+        } else if (verdict == VoteVerdict.ABSTAIN) {
             log.set(LogFlag.FORGETFUL, true);
             log.set(LogFlag.OUTDATED, true);
         } else if (verdict == VoteVerdict.INCOMPLETE) {

@@ -26,6 +26,8 @@ public enum LossEvidence {
     LOST_VOTE_JOURNAL,
     /** The replica may have run on newer files than these. */
     OUTDATED_DIRECTORY,
+    /** The directory is an older copy of itself. The log's purge marks show whether it has missed a tombstone. */
+    ROLLED_BACK_DIRECTORY,
     /** An operator has given up the log's corrupt entries. */
     ACCEPTED_LOSS
 }

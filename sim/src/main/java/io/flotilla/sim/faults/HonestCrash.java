@@ -29,7 +29,7 @@ final class HonestCrash {
 
     /** A log without its marker is a log before the marker was set. */
     private static final Set<String> MARKERS =
-            Set.of("forgetful", "outdated", "incomplete", "write-caching", "shared", "moved-from");
+            Set.of("forgetful", "outdated", "rolled-back", "incomplete", "write-caching", "shared", "moved-from");
 
     private final MemoryFileSystem intact;
     private final MemoryFileSystem damaged;

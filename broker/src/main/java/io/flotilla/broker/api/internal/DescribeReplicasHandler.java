@@ -48,6 +48,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     private final MetadataCache metadata;
     private final Replicas replicas;
     private final Shards shards;
+    private final Supplier<List<Integer>> linkedPeers;
     private final Clock clock;
     private final Supplier<ClusterIds> clusterIds;
 
@@ -56,12 +57,14 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
             MetadataCache metadata,
             Replicas replicas,
             Shards shards,
+            Supplier<List<Integer>> linkedPeers,
             Clock clock,
             Supplier<ClusterIds> clusterIds) {
         this.nodeId = nodeId;
         this.metadata = metadata;
         this.replicas = replicas;
         this.shards = shards;
+        this.linkedPeers = linkedPeers;
         this.clock = clock;
         this.clusterIds = clusterIds;
     }
@@ -83,6 +86,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
     public CompletableFuture<DescribeReplicasResponse> handle(RequestContext context, DescribeReplicasRequest request) {
         MetadataImage image = metadata.image();
         ClusterIds clusters = clusterIds.get();
+        List<Integer> linked = linkedPeers.get();
         List<Asked> asked = request.topics() == null ? all(image) : asked(request, image);
         return (request.brief() ? notable(asked) : CompletableFuture.completedFuture(asked))
                 .thenCompose(chosen -> Futures.gather(chosen, this::describe))
@@ -90,6 +94,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         .brokerId(nodeId)
                         .metadataOffset(image.offset())
                         .peers(peers(image, silences))
+                        .linkedPeers(linked)
                         .replicas(described)
                         .omitted(asked.size() - described.size())
                         .clusterId(clusters.own().id())
@@ -263,6 +268,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         follows ? null : replica.leadership().electionCause().toString())
                 .leading(replica.isLeading())
                 .forgetful(replica.quorum().isForgetful())
+                .rolledBack(replica.isRolledBack() && replica.quorum().isForgetful())
                 .incomplete(replica.quorum().isIncomplete())
                 .firstIndex(status.firstIndex())
                 .commitIndex(status.commitIndex())

@@ -14,6 +14,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.maintenance.ForceReplicaHandler;
 import io.flotilla.broker.maintenance.RangeChecksumHandler;
 import io.flotilla.broker.maintenance.ReadCommittedHandler;
+import io.flotilla.broker.maintenance.RestoreRecovery;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.monitor.DescribeBrokerStatusHandler;
 import io.flotilla.broker.monitor.DiskTrends;
@@ -22,6 +23,7 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The replicas of this broker: their Raft traffic, opening and closing them as metadata says, and inspecting them. */
@@ -35,6 +37,7 @@ public final class ReplicaComponent implements Component {
     private final Replicas replicas;
     private final DiskTrends trends;
     private final PeriodicTask trendSamples;
+    private final RestoreRecovery restoreRecovery;
     private MetadataImage previous = MetadataImage.EMPTY;
 
     public ReplicaComponent(BrokerParts parts, ListenerComponent listeners) {
@@ -44,6 +47,13 @@ public final class ReplicaComponent implements Component {
         this.trends = new DiskTrends(
                 replicas, parts.environment().clock(), parts.config().get(StorageProperties.MIN_FREE_BYTES));
         this.trendSamples = PeriodicTask.every(parts.metadataLoop(), TREND_POLL_MS, trends::tick);
+        this.restoreRecovery = new RestoreRecovery(
+                parts.config().voters().keySet(),
+                replicas,
+                parts.metadata()::image,
+                parts.controller(),
+                parts.metadataLoop(),
+                parts.environment().clock());
         BrokerGauges.follow(parts.metrics(), replicas, parts.metadata());
         BrokerGauges.followTransactions(
                 parts.metrics(), replicas, parts.environment().clock());
@@ -65,7 +75,7 @@ public final class ReplicaComponent implements Component {
                         replicas, parts.environment().scheduler().blocking()),
                 new DescribeBrokerStatusHandler(
                         parts.config().nodeId(),
-                        this::ownStatus,
+                        () -> ownStatus().recoveredAfterRestore(restoreRecovery.recentlyRecovered()),
                         parts.metadata(),
                         () -> parts.layers(parts.metadata().image())
                                 .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR)
@@ -80,21 +90,32 @@ public final class ReplicaComponent implements Component {
                         parts.metadata(),
                         replicas,
                         parts.shards(),
+                        this::linkedPeers,
                         parts.environment().clock(),
                         parts.peerLinks()::clusterIds),
                 new ForceReplicaHandler(
                         replicas, parts.metadata()::image, parts.environment().clock(), parts.peerLinks()::callers));
     }
 
+    private List<Integer> linkedPeers() {
+        return Stream.concat(
+                        parts.config().voters().keySet().stream(), parts.metadata().image().brokers().keySet().stream())
+                .distinct()
+                .filter(parts.peers()::isConnected)
+                .toList();
+    }
+
     @Override
     public void start() {
         parts.peerLinks().listen(parts.shards());
         parts.shards().start();
+        restoreRecovery.start();
     }
 
     @Override
     public void metadataLoaded() {
         trendSamples.start();
+        restoreRecovery.logsOpening();
     }
 
     @Override
@@ -118,6 +139,7 @@ public final class ReplicaComponent implements Component {
     @Override
     public CompletableFuture<Void> stop() {
         trendSamples.stop();
+        restoreRecovery.stop();
         // A full disk must not keep the broker from stopping.
         PeriodicTask abandonFullDisks =
                 PeriodicTask.every(parts.metadataLoop(), CLOSE_POLL_MS, parts.directories()::leaveWhatFindsNoRoom);

@@ -51,6 +51,7 @@ class DescribeReplicasHandlerTest {
                 TestClient.metadata(cluster),
                 cluster.broker(broker).replicas(),
                 cluster.broker(broker).shards(),
+                List::of,
                 cluster.loop,
                 () -> new ClusterIds(new ClusterIdentity("cluster", null), Map.of()));
         return client.ask(handler, 0, request).join();
