@@ -29,6 +29,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What follows once brokers have found that their volumes were restored: who continues, and what is copied. */
 @Tag("ci")
@@ -193,6 +195,25 @@ class RestoredClusterTest {
         awaitReady(4);
         cluster.runUntil(
                 () -> leader(METADATA).quorum().configuration().voters().size() == 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"__cluster_metadata,2,true", "__cluster_metadata,40,false", "t,2,false", "t,15,true"})
+    void aPowerLossDuringTheRecoveryLosesNothingMore(String topic, int afterMs, boolean ofAll) {
+        begin(3);
+        long end = snapshotInTurn(1, 2, 3);
+        int term = leader(topic).term();
+        restoreAndStart(1, 2, 3);
+        cluster.runUntil(() -> replica(3, topic) != null
+                && RecoveryTerms.isRecoveryBetween(term, replica(3, topic).term()));
+        cluster.run(afterMs);
+
+        int[] struck = ofAll ? new int[] {1, 2, 3} : new int[] {3};
+        IntStream.of(struck).forEach(id -> cluster.broker(id).losePower());
+        start(struck);
+
+        assertThat(awaitInSync("t", 3)).isEqualTo(end);
+        awaitReady(3);
     }
 
     @Test
