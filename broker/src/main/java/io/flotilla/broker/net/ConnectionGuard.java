@@ -23,6 +23,12 @@ final class ConnectionGuard {
     /** Null on a connection that this side opened. */
     private @Nullable UnfinishedFrame unfinished;
 
+    /** Null on a connection that this side opened. */
+    private @Nullable PausedReads pausedReads;
+
+    /** This connection's part of {@link #pausedReads}. */
+    private int pausedBytes;
+
     ConnectionGuard(NettyConnection connection, FrameReader reader, LogThrottle logThrottle) {
         this.connection = connection;
         this.reader = reader;
@@ -44,8 +50,9 @@ final class ConnectionGuard {
         });
     }
 
-    /** Counts large frames against this memory while they arrive. */
-    void limitUnfinishedFrames(ConnectionMemory memory) {
+    /** Counts large frames against this memory while they arrive, and any frame's first bytes while it must wait. */
+    void limitUnfinishedFrames(ConnectionMemory memory, PausedReads paused) {
+        pausedReads = paused;
         unfinished = new UnfinishedFrame(memory, () -> connection.loop().execute(this::evict));
     }
 
@@ -79,10 +86,23 @@ final class ConnectionGuard {
         }
     }
 
-    void countUnfinishedFrame() {
-        if (unfinished != null) {
+    /** Counts what the reader holds after a delivery. */
+    void countUnfinishedFrame(boolean reading) {
+        setPausedBytes(reading ? 0 : reader.heldBytes());
+        if (reading && unfinished != null) {
             unfinished.update(reader.heldBytes());
         }
+    }
+
+    private void setPausedBytes(int bytes) {
+        if (pausedReads != null && bytes != pausedBytes) {
+            pausedReads.add((long) bytes - pausedBytes);
+            pausedBytes = bytes;
+        }
+    }
+
+    boolean isShortOfMemory() {
+        return pausedReads != null && pausedReads.isShortOfMemory();
     }
 
     void frameReceived(int bytes) {
@@ -101,5 +121,6 @@ final class ConnectionGuard {
     void closed() {
         endLoginLimits();
         endUnfinished();
+        setPausedBytes(0);
     }
 }

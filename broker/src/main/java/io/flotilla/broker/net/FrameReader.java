@@ -2,6 +2,7 @@ package io.flotilla.broker.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +29,9 @@ final class FrameReader {
     private static final int MIN_READ_BYTES = 1 << 10;
     private static final int MAX_READ_BYTES = 64 << 10;
 
+    /** Enough to tell where a produce goes, and little enough for ten thousand connections to wait with. */
+    static final int SMALL_READ_BYTES = 4 << 10;
+
     /** Most room for a frame whose length is not known; one that takes more moves out of its first read, which is short. */
     static final int MOST_LIKELY_BYTES = 256 << 10;
 
@@ -38,6 +42,7 @@ final class FrameReader {
     static final int SHRINK_AFTER_READS = 16;
 
     private int maxFrameBytes;
+    private BooleanSupplier smallReads = () -> false;
     private int shortReads;
     private int readBytes = MIN_READ_BYTES;
     /** What a frame takes that is about as large as the last one; 0 if that was none for which {@link #readBytes} is too little. */
@@ -55,6 +60,11 @@ final class FrameReader {
     /** Holds for the next frame already, also while frames are delivered. */
     void setMaxFrameBytes(int bytes) {
         maxFrameBytes = bytes;
+    }
+
+    /** While the condition holds, a new buffer has at most {@link #SMALL_READ_BYTES}. */
+    void setSmallReads(BooleanSupplier condition) {
+        smallReads = condition;
     }
 
     int maxFrameBytes() {
@@ -102,7 +112,8 @@ final class FrameReader {
         boolean ready = rest != null && rest.readerIndex() == 0 && rest.readableBytes() >= LENGTH_BYTES;
         int missing = ready ? LENGTH_BYTES + lengthAt(rest) - rest.readableBytes() : 0;
         if (missing <= 0) {
-            return allocator.ioBuffer(Math.max(readBytes, likelyBytes));
+            int bytes = Math.max(readBytes, likelyBytes);
+            return allocator.ioBuffer(smallReads.getAsBoolean() ? Math.min(bytes, SMALL_READ_BYTES) : bytes);
         }
         // Only a frame over trustedBytes comes here. It is alone in its buffer, so nobody else sees the memory move.
         rest.capacity(rest.capacity() + Math.min(missing, rest.capacity()));

@@ -34,6 +34,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     /** How long a closing connection may take to send what is queued. */
     private static final long LINGER_SECONDS = 5;
 
+    private static final FrameAdmission ADMIT_ALL = (frameBytes, apiKey) -> true;
+
     private final Channel channel;
     /** Changes only in {@link #moveTo}. */
     private volatile NettyLoop loop;
@@ -67,7 +69,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private boolean delivering;
     private boolean flushScheduled;
 
-    private FrameAdmission admission = (frameBytes, apiKey) -> true;
+    private FrameAdmission admission = ADMIT_ALL;
 
     /** @param copier null without TLS */
     NettyConnection(
@@ -108,8 +110,15 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     /** Joins the channel's pipeline. */
     void install() {
+        reader.setSmallReads(this::needsSmallRead);
         channel.config().setRecvByteBufAllocator(new FrameBuffers(reader, gate));
         installHandlers();
+    }
+
+    /** Whether the next read begins a frame that may have to wait while memory is short. Another broker's frames never wait. */
+    @SuppressWarnings("ReferenceEquality") // The constant stands for no admission.
+    final boolean needsSmallRead() {
+        return admission != ADMIT_ALL && reader.heldBytes() == 0 && guard.isShortOfMemory();
     }
 
     final void installHandlers() {
@@ -347,9 +356,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         idle.active();
         try {
             reader.deliver(channel.alloc(), flow, deliverFrame);
-            if (isReading()) {
-                guard.countUnfinishedFrame();
-            }
+            guard.countUnfinishedFrame(isReading());
         } catch (FrameReader.BadFrameException e) {
             logThrottle.log(LOG.atWarn(), "Closing the connection with {}: {}", remoteAddress, e.getMessage());
             close(new Closed(Closed.Cause.LOCAL, e.getMessage()));

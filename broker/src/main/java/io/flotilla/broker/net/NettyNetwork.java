@@ -56,6 +56,7 @@ public final class NettyNetwork implements Network {
 
     private final ConnectionMemory unauthenticated;
     private final ConnectionMemory unfinished;
+    private final PausedReads pausedReads;
     private final ByteBufAllocator allocator;
     private final LogThrottle logThrottle = new LogThrottle(new SystemClock());
 
@@ -66,6 +67,7 @@ public final class NettyNetwork implements Network {
     NettyNetwork(NettyScheduler scheduler, NetworkLimits limits, Metrics metrics, MemoryPlan memory) {
         this.unauthenticated = new ConnectionMemory(memory.pool(Pool.LOGINS));
         this.unfinished = new ConnectionMemory(memory.pool(Pool.PARTIAL_REQUESTS));
+        this.pausedReads = new PausedReads(memory.pool(Pool.PARTIAL_REQUESTS));
         this.allocator = memory.direct().watch(PooledByteBufAllocator.DEFAULT);
         this.scheduler = scheduler;
         this.limits = limits;
@@ -208,7 +210,7 @@ public final class NettyNetwork implements Network {
             }
             TlsConnection.Setup tls = security == null ? null : tlsSetup(security.tls(), security);
             NettyConnection connection = start(channel, remote, maxFrameBytes, loop, handler, limits.maxIdleMs(), tls);
-            connection.guard().limitUnfinishedFrames(unfinished);
+            connection.guard().limitUnfinishedFrames(unfinished, pausedReads);
             if (security != null) {
                 connection
                         .guard()

@@ -99,7 +99,9 @@ final class TlsConnection extends NettyConnection {
     @Override
     void install() {
         // Ciphertext has no frames: this reader stays empty and only adapts the size of the buffers.
-        channel.config().setRecvByteBufAllocator(new FrameBuffers(new FrameReader(0), gate()));
+        FrameReader ciphertext = new FrameReader(0);
+        ciphertext.setSmallReads(this::needsSmallRead);
+        channel.config().setRecvByteBufAllocator(new FrameBuffers(ciphertext, gate()));
         channel.pipeline().addLast(new Ciphertext());
         if (listener == null) {
             ssl = dialing.connect(channel.alloc(), remote);
