@@ -126,6 +126,11 @@ final class Chunk {
         return joined.isReadOnly() ? joined : joined.asReadOnly();
     }
 
+    /** Returns the memory that it keeps alive. */
+    long memoryBytes() {
+        return FileBytes.areIn(bytes) ? 0 : Slices.retainedBytes(bytes);
+    }
+
     void release() {
         bytes.release();
     }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.share;
 
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.model.ReadResult;
@@ -18,8 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class ChunkReader {
     private static final int CHUNK_BYTES = 1 << 20;
 
+    /** For when responses take a third of their pool. Chunks from tiered storage are in memory, and each partition has one. */
+    private static final int SMALL_CHUNK_BYTES = 64 << 10;
+
     private final ReplicaView replica;
     private final Executor blocking;
+    private final MemoryPool memory;
     private final Runnable onRead;
 
     private @Nullable Chunk chunk;
@@ -41,9 +46,10 @@ final class ChunkReader {
     private @Nullable ErrorCode failure;
 
     /** {@code onRead} runs after each read that {@link #get} could not wait for, and when reads resume after a failure. */
-    ChunkReader(ReplicaView replica, Executor blocking, Runnable onRead) {
+    ChunkReader(ReplicaView replica, Executor blocking, MemoryPool memory, Runnable onRead) {
         this.replica = replica;
         this.blocking = blocking;
+        this.memory = memory;
         this.onRead = onRead;
     }
 
@@ -88,9 +94,10 @@ final class ChunkReader {
     }
 
     private void read(long offset) {
+        int maxBytes = memory.usedBytes() < memory.limitBytes() / 3 ? CHUNK_BYTES : SMALL_CHUNK_BYTES;
         CompletableFuture<ReadResult> read = readCommitted
-                ? replica.reads().readStable(offset, CHUNK_BYTES, true)
-                : replica.reads().read(offset, CHUNK_BYTES, true);
+                ? replica.reads().readStable(offset, maxBytes, true)
+                : replica.reads().read(offset, maxBytes, true);
         CompletableFuture<Outcome> indexed = read.thenCompose(result -> index(offset, result))
                 .exceptionally(thrown -> new Outcome(null, false, ErrorCode.KAFKA_STORAGE_ERROR));
         if (indexed.isDone()) {
@@ -144,6 +151,7 @@ final class ChunkReader {
 
     private void take(Outcome outcome) {
         chunk = outcome.chunk();
+        memory.add(chunk == null ? 0 : chunk.memoryBytes());
         full = outcome.full();
         fresh = true;
         usedSinceTick = true;
@@ -183,6 +191,7 @@ final class ChunkReader {
 
     private void drop() {
         if (chunk != null) {
+            memory.add(-chunk.memoryBytes());
             chunk.release();
             chunk = null;
         }

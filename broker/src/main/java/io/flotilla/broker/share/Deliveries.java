@@ -59,7 +59,7 @@ final class Deliveries {
         this.window =
                 new Window(loaded.state(), services.configs().apply(groupId).deliveryLimit());
         this.locks = new Locks(window, services.metrics());
-        this.reader = new ChunkReader(replica, services.blocking(), wake);
+        this.reader = new ChunkReader(replica, services.blocking(), services.responses(), wake);
         this.writes = new StateWrites(window, loaded.writer(), replica.loop(), this::committed, onFailure);
         this.deadLetters = new DeadLetterMover(groupId, replica, window, services, this::changed, this::committed);
         this.backoff = new Backoff(window);

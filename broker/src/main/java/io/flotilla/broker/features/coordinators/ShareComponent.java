@@ -53,6 +53,7 @@ public final class ShareComponent implements Component {
                                 clock),
                         clock,
                         parts.environment().scheduler().blocking(),
+                        parts.memory().pool(Pool.RESPONSES),
                         ShareMetrics.in(parts.metrics()),
                         new LogThrottle(clock)),
                 heap);

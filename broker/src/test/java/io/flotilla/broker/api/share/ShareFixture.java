@@ -69,6 +69,7 @@ abstract class ShareFixture {
     final TestCluster cluster = new TestCluster();
 
     final MemoryPool heap = MemoryPool.standalone(Pool.SHARE_SESSIONS, 1 << 30, cluster.loop::nanoTime);
+    final MemoryPool responses = MemoryPool.standalone(Pool.RESPONSES, 1 << 30, cluster.loop::nanoTime);
     final MemoryStateStore store = new MemoryStateStore();
     final ShareMetrics metrics = ShareMetrics.in(new Metrics());
     final Map<String, String> config = new HashMap<>(Map.of("share.auto.offset.reset", "earliest"));
@@ -94,6 +95,7 @@ abstract class ShareFixture {
     @AfterEach
     void letChunksExpire() {
         cluster.loop.advance(3_000);
+        assertThat(responses.usedBytes()).isZero();
     }
 
     ShareRequests broker(int id) {
@@ -108,6 +110,7 @@ abstract class ShareFixture {
                             (group, source, letters, topic, copy) -> writeDeadLetters(letters, topic),
                             cluster.loop,
                             cluster.loop,
+                            responses,
                             metrics,
                             new LogThrottle(cluster.loop)),
                     heap);
