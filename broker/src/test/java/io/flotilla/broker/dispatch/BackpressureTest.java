@@ -8,11 +8,14 @@ import io.flotilla.broker.request.TestConnection;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeGroupsResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.ProduceResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +76,19 @@ class BackpressureTest extends DispatcherFixture {
         produces.answer(1, null);
         loop.run();
         assertThat(client.unread()).isZero();
+    }
+
+    @Test
+    void aRunningProduceCountsTheWholeBufferThatItWasReadInto() {
+        long before = NoLeaks.inUse();
+        ByteBuf request = FrameEncoder.request(PooledByteBufAllocator.DEFAULT, produce(5_000), (short) VERSION, 1, "c");
+        client.bytes(PooledByteBufAllocator.DEFAULT.directBuffer(32 << 10).writeBytes(request));
+        request.release();
+
+        assertThat(memory.pool(Pool.REQUESTS).usedBytes()).isEqualTo(32 << 10).isEqualTo(NoLeaks.inUse() - before);
+        produces.answer(0, null);
+        loop.run();
+        assertThat(memory.pool(Pool.REQUESTS).usedBytes()).isZero();
     }
 
     @Test

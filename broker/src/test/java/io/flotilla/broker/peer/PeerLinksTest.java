@@ -2,7 +2,10 @@ package io.flotilla.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.message.ForwardResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,6 +57,25 @@ class PeerLinksTest extends PeerLinksFixture {
         assertThat(two.heard()).hasSize(taken);
         assertThat(one.send(2, "small")).isTrue();
         loop.run();
+    }
+
+    @Test
+    void framesThatWaitOnABackedUpLinkDoNotKeepTheirRequestsAlive() {
+        Broker one = broker(1, 11, 2);
+        Broker two = broker(2, 22);
+        loop.advance(100);
+        two.heard();
+        long before = NoLeaks.inUse();
+        int megabyte = 1 << 20;
+        one.links.send(2, PooledByteBufAllocator.DEFAULT.directBuffer(megabyte).writeZero(megabyte));
+        for (int i = 0; i < 20; i++) {
+            ByteBuf request = PooledByteBufAllocator.DEFAULT.directBuffer(megabyte);
+            one.links.send(2, request.writeZero(megabyte).slice(0, 40_000));
+        }
+
+        assertThat(NoLeaks.inUse() - before).isLessThan(3L * megabyte);
+        loop.run();
+        assertThat(two.heard()).hasSize(21);
     }
 
     @Test

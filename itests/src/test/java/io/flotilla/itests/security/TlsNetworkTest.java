@@ -29,6 +29,7 @@ import io.flotilla.itests.security.TestKeys.Kind;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.JdkFileSystem;
+import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -377,6 +378,38 @@ final class TlsNetworkTest {
 
             assertThat(failures.poll(30, SECONDS)).contains("plaintext", "security.protocol=SSL");
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReaderThatStallsHoldsNoMoreMemoryThanItsFrameCounts(boolean shortOfMemory) throws Exception {
+        ListenerTls server = tls();
+        Path file = Files.write(directory.resolve("segment"), new byte[MAX_FRAME]);
+        SSLSocketFactory sockets = server.engines().anonymousClient().getSocketFactory();
+        try (SSLSocket socket = (SSLSocket) sockets.createSocket("127.0.0.1", listen(server))) {
+            socket.startHandshake();
+            Connection connection = accepted.poll(30, SECONDS).connection();
+            ByteBuf frame = FileBytes.of(new JdkFileSystem().open(file, FileSystem.Access.READ), 0, MAX_FRAME);
+            long before = NoLeaks.inUse();
+            long counted = CompletableFuture.supplyAsync(
+                            () -> {
+                                connection.setShortOfMemory(shortOfMemory);
+                                long bytes = connection.memoryBytes(frame);
+                                connection.send(frame);
+                                return bytes;
+                            },
+                            connection.loop())
+                    .get(30, SECONDS);
+            assertThat(counted).isEqualTo(shortOfMemory ? 32 << 10 : 512 << 10);
+
+            // Measured on the loop, which holds a chunk twice while it encrypts. The allocator rounds the ciphertext up.
+            for (int read = 0; read < MAX_FRAME; read += 1 << 20) {
+                long held = CompletableFuture.supplyAsync(() -> NoLeaks.inUse() - before, connection.loop())
+                        .get(30, SECONDS);
+                assertThat(held).isLessThanOrEqualTo(counted * 3 / 2);
+                socket.getInputStream().skipNBytes(1 << 20);
+            }
         }
     }
 
