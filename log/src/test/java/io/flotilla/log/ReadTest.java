@@ -9,8 +9,10 @@ import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.segment.SegmentFiles;
+import io.flotilla.wire.buffer.Slices;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,6 +64,25 @@ class ReadTest {
         fixture.log.committed(RECORDS);
         fixture.log.retention().advanceLogStart(3);
         assertThat(fixture.await(fixture.log.fetch(2, 99, 100, true))).isInstanceOf(ReadResult.OutOfRange.class);
+        fixture.close();
+    }
+
+    @Test
+    void aConsumersReadFromMemoryKeepsNoLargeRequestAliveAndAFollowersIsNotCopied() {
+        ByteBuf batch = Batches.records(Compression.NONE, 100, RECORDS);
+        int size = batch.readableBytes();
+        ByteBuf request = Unpooled.buffer(1 << 20).writeBytes(batch);
+        batch.release();
+        fixture.log.append(request.slice(0, size), 1, 0);
+
+        ByteBuf fetched = fixture.fetch(RECORDS, RECORDS + 1, 1000).bytes();
+        ByteBuf entries = fixture.entries(RECORDS + 1, RECORDS + 1, 1000).bytes();
+
+        assertThat(fetched).isEqualTo(entries);
+        assertThat(Slices.retainedBytes(fetched)).isEqualTo(size);
+        assertThat(Slices.backing(entries)).isSameAs(Slices.backing(request));
+        fetched.release();
+        entries.release();
         fixture.close();
     }
 

@@ -38,6 +38,18 @@ class TieredShareTest extends ShareFixture {
     }
 
     @Test
+    void thePoolCountsTheTieredRecordsThatWaitForTheNextFetch() throws IOException {
+        produce(2, 2, 2);
+        tiering.tier();
+        Member member = new Member();
+        member.send(member.request().maxRecords(1));
+        cluster.await(() -> responses.usedBytes() > 0);
+
+        cluster.loop.advance(3_000);
+        assertThat(responses.usedBytes()).isZero();
+    }
+
+    @Test
     void aGroupStartsByTimeInTheStore() throws IOException {
         config.put("share.auto.offset.reset", "by_duration:PT1H");
         cluster.loop.advance(1_000);
