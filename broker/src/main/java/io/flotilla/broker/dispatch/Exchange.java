@@ -1,7 +1,7 @@
 package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.request.Route;
-import io.flotilla.wire.buffer.Slices;
+import io.flotilla.log.buffer.Slices;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.MalformedMessageException;

@@ -1,6 +1,6 @@
 package io.flotilla.broker.net;
 
-import io.flotilla.wire.buffer.Slices;
+import io.flotilla.log.buffer.Slices;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.channel.Channel;

@@ -6,7 +6,7 @@ import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.wire.buffer.Slices;
+import io.flotilla.log.buffer.Slices;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;

@@ -1,8 +1,8 @@
 package io.flotilla.broker.share;
 
+import io.flotilla.log.buffer.Slices;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.index.AbortedTransaction;
-import io.flotilla.wire.buffer.Slices;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,10 +1,10 @@
 package io.flotilla.log.read;
 
+import io.flotilla.log.buffer.Slices;
 import io.flotilla.log.index.TermStart;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.Places;
 import io.flotilla.log.segment.Selection;
-import io.flotilla.wire.buffer.Slices;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;

@@ -1,7 +1,7 @@
 package io.flotilla.log.read;
 
-import io.flotilla.wire.buffer.SharedBuffers;
-import io.flotilla.wire.buffer.Slices;
+import io.flotilla.log.buffer.SharedBuffers;
+import io.flotilla.log.buffer.Slices;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;

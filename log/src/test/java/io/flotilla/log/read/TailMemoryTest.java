@@ -2,8 +2,8 @@ package io.flotilla.log.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.log.buffer.Slices;
 import io.flotilla.testing.NoLeaks;
-import io.flotilla.wire.buffer.Slices;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import org.junit.jupiter.api.AfterEach;

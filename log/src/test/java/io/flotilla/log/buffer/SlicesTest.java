@@ -1,4 +1,4 @@
-package io.flotilla.wire.buffer;
+package io.flotilla.log.buffer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

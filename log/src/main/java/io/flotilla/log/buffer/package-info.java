@@ -1,5 +1,5 @@
 /** Measures and limits the memory that slices of buffers keep alive. */
 @NullMarked
-package io.flotilla.wire.buffer;
+package io.flotilla.log.buffer;
 
 import org.jspecify.annotations.NullMarked;

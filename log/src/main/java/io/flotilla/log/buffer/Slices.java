@@ -1,4 +1,4 @@
-package io.flotilla.wire.buffer;
+package io.flotilla.log.buffer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;

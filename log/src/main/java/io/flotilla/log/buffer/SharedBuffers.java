@@ -1,0 +1,38 @@
+package io.flotilla.log.buffer;
+
+import io.netty.buffer.ByteBuf;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Counts each buffer once, however many of its slices are kept. Thread-safe. */
+public final class SharedBuffers {
+    /** Buffers compare their content, so only their identity can be a key. */
+    private record Identity(ByteBuf buffer) {
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public boolean equals(Object other) {
+            return other instanceof Identity that && buffer == that.buffer;
+        }
+
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(buffer);
+        }
+    }
+
+    /** The number of kept slices, by backing buffer. */
+    private final Map<Identity, Integer> slices = new ConcurrentHashMap<>();
+
+    /** Records a slice. Returns the bytes that it newly keeps alive: its buffer's capacity, or 0 if another slice keeps that. */
+    public int add(ByteBuf slice) {
+        ByteBuf buffer = Slices.backing(slice);
+        return slices.merge(new Identity(buffer), 1, Integer::sum) == 1 ? buffer.capacity() : 0;
+    }
+
+    /** Forgets a slice, before its release. Returns its buffer's capacity if it was the last slice of that buffer, or else 0. */
+    public int remove(ByteBuf slice) {
+        ByteBuf buffer = Slices.backing(slice);
+        Integer left = slices.computeIfPresent(new Identity(buffer), (same, count) -> count == 1 ? null : count - 1);
+        return left == null ? buffer.capacity() : 0;
+    }
+}
