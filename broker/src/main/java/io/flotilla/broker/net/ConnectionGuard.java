@@ -86,15 +86,13 @@ final class ConnectionGuard {
         }
     }
 
-    /** Counts what the reader holds after a delivery. */
-    void countUnfinishedFrame(boolean reading) {
-        setPausedBytes(reading ? 0 : reader.heldBytes());
-        if (reading && unfinished != null) {
+    void countUnfinishedFrame() {
+        if (unfinished != null) {
             unfinished.update(reader.heldBytes());
         }
     }
 
-    private void setPausedBytes(int bytes) {
+    void setPausedBytes(int bytes) {
         if (pausedReads != null && bytes != pausedBytes) {
             pausedReads.add((long) bytes - pausedBytes);
             pausedBytes = bytes;

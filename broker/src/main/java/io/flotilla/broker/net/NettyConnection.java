@@ -34,8 +34,6 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     /** How long a closing connection may take to send what is queued. */
     private static final long LINGER_SECONDS = 5;
 
-    private static final FrameAdmission ADMIT_ALL = (frameBytes, apiKey) -> true;
-
     private final Channel channel;
     /** Changes only in {@link #moveTo}. */
     private volatile NettyLoop loop;
@@ -69,7 +67,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private boolean delivering;
     private boolean flushScheduled;
 
-    private FrameAdmission admission = ADMIT_ALL;
+    private FrameAdmission admission = (frameBytes, apiKey) -> true;
 
     /** @param copier null without TLS */
     NettyConnection(
@@ -116,9 +114,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     }
 
     /** Whether the next read begins a frame that may have to wait while memory is short. Another broker's frames never wait. */
-    @SuppressWarnings("ReferenceEquality") // The constant stands for no admission.
     final boolean needsSmallRead() {
-        return admission != ADMIT_ALL && reader.heldBytes() == 0 && guard.isShortOfMemory();
+        return admission.isClient() && reader.heldBytes() == 0 && guard.isShortOfMemory();
     }
 
     final void installHandlers() {
@@ -356,7 +353,10 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         idle.active();
         try {
             reader.deliver(channel.alloc(), flow, deliverFrame);
-            guard.countUnfinishedFrame(isReading());
+            guard.setPausedBytes(pausedBytes());
+            if (isReading()) {
+                guard.countUnfinishedFrame();
+            }
         } catch (FrameReader.BadFrameException e) {
             logThrottle.log(LOG.atWarn(), "Closing the connection with {}: {}", remoteAddress, e.getMessage());
             close(new Closed(Closed.Cause.LOCAL, e.getMessage()));
@@ -386,6 +386,11 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             admission.queued();
             return false;
         }
+    }
+
+    /** The read buffer while reading is stopped, less a frame that waits for its turn: the request budget counts that. */
+    private int pausedBytes() {
+        return isReading() ? 0 : reader.heldBytes() - (awaitsTurn ? reader.undeliveredBytes() : 0);
     }
 
     private boolean isReading() {

@@ -3,6 +3,7 @@ package io.flotilla.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.Connection;
+import io.flotilla.broker.env.FrameAdmission;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
@@ -30,21 +31,29 @@ class PausedReadsTest extends NettyNetworkFixture {
     private final MemoryPool pool = memory.pool(Pool.PARTIAL_REQUESTS);
 
     /** Takes one frame, and has the next wait until the test admits it. */
-    private static final class Pausing extends Recorder {
+    private static final class Pausing extends Recorder implements FrameAdmission {
         volatile boolean admitsAll;
         volatile boolean paused;
 
         @Override
         public void opened(Connection opened) {
             super.opened(opened);
-            opened.setAdmission((frameBytes, apiKey) -> {
-                if (admitsAll || frames.isEmpty()) {
-                    return true;
-                }
-                opened.setReading(false);
-                opened.loop().execute(() -> paused = true);
-                return false;
-            });
+            opened.setAdmission(this);
+        }
+
+        @Override
+        public boolean isClient() {
+            return true;
+        }
+
+        @Override
+        public boolean admits(int frameBytes, short apiKey) {
+            if (admitsAll || frames.isEmpty()) {
+                return true;
+            }
+            connection.setReading(false);
+            connection.loop().execute(() -> paused = true);
+            return false;
         }
     }
 
