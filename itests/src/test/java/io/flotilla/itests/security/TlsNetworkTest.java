@@ -403,7 +403,8 @@ final class TlsNetworkTest {
                     .get(30, SECONDS);
             assertThat(counted).isEqualTo(shortOfMemory ? 32 << 10 : 512 << 10);
 
-            // Measured on the loop, which holds a chunk twice while it encrypts. The allocator rounds the ciphertext up.
+            // Measured on the loop, which holds a chunk twice while it encrypts. The allocator rounds the ciphertext
+            // up.
             for (int read = 0; read < MAX_FRAME; read += 1 << 20) {
                 long held = CompletableFuture.supplyAsync(() -> NoLeaks.inUse() - before, connection.loop())
                         .get(30, SECONDS);
