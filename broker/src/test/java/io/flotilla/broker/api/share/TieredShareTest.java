@@ -42,8 +42,11 @@ class TieredShareTest extends ShareFixture {
         produce(2, 2, 2);
         tiering.tier();
         Member member = new Member();
-        member.send(member.request().maxRecords(1));
-        cluster.await(() -> responses.usedBytes() > 0);
+        CompletableFuture<ShareFetchResponse> first =
+                member.send(member.request().maxRecords(1));
+        cluster.await(first::isDone);
+        assertThat(ranges(first)).containsExactly("0-1#1");
+        assertThat(responses.usedBytes()).isPositive();
 
         cluster.loop.advance(3_000);
         assertThat(responses.usedBytes()).isZero();
