@@ -9,34 +9,23 @@ import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.oracles.Oracle;
 import io.flotilla.sim.oracles.RecoveryOracle;
 import io.flotilla.sim.workloads.ConfigRequests;
-import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimBroker;
-import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.sim.world.Trace;
 import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.ApiMessage;
-import io.flotilla.wire.message.CreateTopicsRequest;
-import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
-import io.flotilla.wire.message.ProduceResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Plays a forced recovery whose old replicas return with their data. It has a cluster of its own, because the other oracles allow no
@@ -47,7 +36,6 @@ final class RecoverySimulation {
     private static final int ONE_SEED_IN = 4;
     private static final int BROKERS = 5;
     private static final int RESTARTS = 8;
-    private static final int TIMEOUT_MS = 15_000;
     private static final Partition PARTITION = new Partition("recovered", 0);
     private static final Map<String, String> PROPERTIES = Map.of(
             "controller.quorum.voters", "1@10.0.0.1:9092,2@10.0.0.2:9092,3@10.0.0.3:9092",
@@ -70,12 +58,11 @@ final class RecoverySimulation {
     private final RandomGenerator random;
     private final SimCluster cluster;
     private final RecoveryOracle oracle;
-    private final SimClient client;
+    private final ScriptedPartition script;
     private final Loss loss;
     private final SimBroker survivor;
     private final List<SimBroker> lost;
     private final List<SimBroker> hosts;
-    private int writes;
 
     private RecoverySimulation(SimOptions options, Variant variant, Loss loss) {
         this.world = new SimWorld(options.seed(), new Trace(options.readable()));
@@ -84,13 +71,13 @@ final class RecoverySimulation {
         this.cluster = new SimCluster(
                 BROKERS, 1 + random.nextInt(2), world, network, new Oracle(world), variant, false, PROPERTIES);
         this.oracle = new RecoveryOracle(world);
-        this.client = new SimClient("operator", "10.0.1.1", world, network);
         this.loss = loss;
         this.survivor = cluster.broker(3);
         this.lost = loss == Loss.WITH_METADATA
                 ? cluster.all().subList(0, 2)
                 : cluster.all().subList(3, 5);
         this.hosts = List.of(lost.get(0), lost.get(1), survivor);
+        this.script = new ScriptedPartition(network, cluster, PARTITION, hosts);
         cluster.stopObserving();
     }
 
@@ -119,73 +106,45 @@ final class RecoverySimulation {
     }
 
     private void play() {
-        PartitionId id = createPartition();
+        PartitionId id = script.createPartition();
         int lostRecords = random.nextInt(4);
         loseMajority(id, lostRecords);
         if (loss == Loss.WITH_METADATA) {
             force(PartitionId.METADATA);
         }
         force(id);
-        write(survivor, id, oracle::acknowledged);
+        script.write(survivor, id, oracle::acknowledged);
         returnWithoutSurvivor();
         for (int i = 0; i < RESTARTS; i++) {
-            hosts.forEach(broker -> write(broker, id, oracle::acknowledged));
+            hosts.forEach(broker -> script.write(broker, id, oracle::acknowledged));
             SimBroker broker = hosts.get(random.nextInt(hosts.size()));
             if (broker.isRunning()) {
                 crash(broker);
             } else {
                 broker.start();
             }
-            pass(random.nextInt(2_000));
+            script.pass(random.nextInt(2_000));
         }
-        heal();
-        write(awaitLeader(id), id, oracle::acknowledged);
-        pass(2_000);
-        for (SimBroker broker : hosts) {
-            await(() -> oracle.hasCaughtUp(broker.broker().replicas().get(id)), broker.name() + " does not catch up");
-            oracle.checkRecords(broker.broker().replicas().get(id));
-        }
+        script.healAndCheck(id, oracle);
         if (lostRecords > 0 && !lost.stream().allMatch(RecoverySimulation::hasStrayLog)) {
             throw new SimulationFailure("an old replica has not kept the records that the recovery gave up", null);
         }
     }
 
-    private PartitionId createPartition() {
-        heal();
-        var replicas = new CreateTopicsRequest.Assignment(
-                0, hosts.stream().map(SimBroker::id).toList());
-        var topic = CreateTopicsRequest.Topic.builder()
-                .name(PARTITION.topic())
-                .numPartitions(-1)
-                .replicationFactor((short) -1)
-                .assignments(List.of(replicas))
-                .build();
-        call(
-                survivor,
-                CreateTopicsRequest.builder()
-                        .topics(List.of(topic))
-                        .timeoutMs(TIMEOUT_MS)
-                        .build(),
-                CreateTopicsResponse.class);
-        pass(1_000);
-        return new PartitionId(
-                survivor.broker().image().topic(PARTITION.topic()).id(), 0);
-    }
-
     private void loseMajority(PartitionId id, int lostRecords) {
-        write(awaitLeader(id), id, (offset, bytes) -> {});
+        script.write(script.awaitLeader(id), id, (offset, bytes) -> {});
         crash(survivor);
-        pass(3_000);
+        script.pass(3_000);
         for (int i = 0; i < lostRecords; i++) {
-            write(awaitLeader(id), id, (offset, bytes) -> {});
+            script.write(script.awaitLeader(id), id, (offset, bytes) -> {});
         }
         if (random.nextBoolean()) {
-            call(
+            script.call(
                     lost.get(0),
                     ConfigRequests.topic(PARTITION.topic(), Map.of("retention.ms", "-1")),
                     IncrementalAlterConfigsResponse.class);
         }
-        pass(random.nextInt(3_000));
+        script.pass(random.nextInt(3_000));
         if (loss == Loss.CUT_OFF) {
             lost.forEach(broker -> cluster.all().subList(0, 3).forEach(other -> {
                 network.block(broker.host(), other.host());
@@ -198,12 +157,12 @@ final class RecoverySimulation {
     }
 
     private void force(PartitionId id) {
-        await(() -> survivor.broker().replicas().get(id) != null, "the survivor does not open its replica");
-        pass(1_000);
+        script.await(() -> survivor.broker().replicas().get(id) != null, "the survivor does not open its replica");
+        script.pass(1_000);
         Replica replica = survivor.broker().replicas().get(id);
         long lastIndex = replica.log().lastIndex();
         var request = new ForceReplicaRequest(id.topicId(), id.partition(), replica.term(), lastIndex);
-        ForceReplicaResponse response = call(survivor, request, ForceReplicaResponse.class);
+        ForceReplicaResponse response = script.call(survivor, request, ForceReplicaResponse.class);
         if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
             throw new SimulationFailure("the recovery of " + replica.name() + " failed: " + response, null);
         }
@@ -216,19 +175,20 @@ final class RecoverySimulation {
             cluster.all().forEach(broker -> broker.onDecommission(() -> true, () -> {}));
             for (SimBroker broker : lost) {
                 broker.start();
-                await(() -> !broker.isRunning() || hasMetSurvivor(broker), "an old voter does not meet the survivor");
+                script.await(
+                        () -> !broker.isRunning() || hasMetSurvivor(broker), "an old voter does not meet the survivor");
                 crash(broker);
             }
         }
         crash(survivor);
         if (loss == Loss.CUT_OFF) {
             network.unblockAll();
-            pass(10_000);
+            script.pass(10_000);
         }
         lost.forEach(oracle::check);
         lost.forEach(broker -> broker.observe(() -> oracle.check(broker)));
         lost.forEach(SimBroker::start);
-        pass(5_000);
+        script.pass(5_000);
     }
 
     private boolean hasMetSurvivor(SimBroker broker) {
@@ -237,49 +197,6 @@ final class RecoverySimulation {
         // The survivor stops leading if it has readmitted the other old voter just before that one's crash.
         return metadata != null
                 && (recovered.isLeading() ? metadata.leaderId() == survivor.id() : metadata.term() == recovered.term());
-    }
-
-    /** Starts all brokers, and restarts those that ask for it, until every replica votes. */
-    private void heal() {
-        for (int second = 0; cluster.ailing() != null; second++) {
-            if (second == Simulation.PATIENCE_SECONDS) {
-                throw new SimulationFailure(
-                        "the cluster of a forced recovery does not heal: " + cluster.ailing(), null);
-            }
-            for (SimBroker broker : cluster.running()) {
-                Replica metadata = broker.broker().replicas().metadata();
-                if (metadata != null
-                        && metadata.isFailed()
-                        && metadata.failure().contains("Restart this broker")) {
-                    broker.stop();
-                }
-            }
-            cluster.all().forEach(SimBroker::start);
-            pass(1_000);
-        }
-    }
-
-    private SimBroker awaitLeader(PartitionId id) {
-        Predicate<SimBroker> leads = broker -> broker.isRunning()
-                && broker.broker().replicas().get(id) != null
-                && broker.broker().replicas().get(id).isLeading();
-        await(() -> hosts.stream().anyMatch(leads), PARTITION + " has no leader");
-        return hosts.stream().filter(leads).findFirst().orElseThrow();
-    }
-
-    /** Offers a broker one record, whether it leads or not. */
-    private void write(SimBroker broker, PartitionId id, BiConsumer<Long, Integer> acknowledged) {
-        if (!broker.isRunning()) {
-            return;
-        }
-        ProduceResponse response = call(
-                broker, PlainRequests.produce(client, id.topicId(), PARTITION, ++writes, 1_000), ProduceResponse.class);
-        var result = response == null
-                ? null
-                : response.responses().get(0).partitionResponses().get(0);
-        if (result != null && result.errorCode() == ErrorCode.NONE.code()) {
-            acknowledged.accept(result.baseOffset(), writes);
-        }
     }
 
     private static boolean hasStrayLog(SimBroker broker) {
@@ -301,24 +218,5 @@ final class RecoverySimulation {
         } else {
             broker.losePower();
         }
-    }
-
-    private <R extends ApiMessage> @Nullable R call(SimBroker broker, ApiMessage request, Class<R> type) {
-        CompletableFuture<R> answer = new CompletableFuture<>();
-        client.after(0, () -> {
-            client.disconnect(broker.id());
-            client.call(broker.id(), request, type, TIMEOUT_MS, answer::complete);
-        });
-        await(answer::isDone, "a request does not end");
-        return answer.join();
-    }
-
-    private void pass(long ms) {
-        long end = world.now() + ms * SimWorld.MILLIS;
-        await(() -> world.now() >= end, "time stands still");
-    }
-
-    private void await(BooleanSupplier goal, String otherwise) {
-        world.runUntil(goal, Simulation.PATIENCE_SECONDS, () -> otherwise);
     }
 }

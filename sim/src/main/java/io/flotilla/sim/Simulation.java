@@ -172,6 +172,12 @@ final class Simulation {
                 return recovery;
             }
         }
+        if (failure == null && RestoreSimulation.isPartOf(options)) {
+            SimResult restore = RestoreSimulation.run(options, variant);
+            if (!restore.passed()) {
+                return restore;
+            }
+        }
         return new SimResult(
                 options,
                 failure,

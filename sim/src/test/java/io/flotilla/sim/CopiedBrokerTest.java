@@ -40,7 +40,7 @@ class CopiedBrokerTest {
         CopiedDirectories.replaceHiddenFiles(disk(1), Map.of());
         start(1);
 
-        assertThat(hasReportedRollback(1)).isFalse();
+        assertThat(cluster.broker(1).hasReportedRollback()).isFalse();
     }
 
     @Test
@@ -54,7 +54,7 @@ class CopiedBrokerTest {
         CopiedDirectories.replaceHiddenFiles(disk(2), leftovers);
         start(2);
 
-        assertThat(hasReportedRollback(2)).isTrue();
+        assertThat(cluster.broker(2).hasReportedRollback()).isTrue();
     }
 
     @Test
@@ -71,7 +71,7 @@ class CopiedBrokerTest {
         write(5);
 
         assertThat(cluster.broker(1).isReady()).isTrue();
-        assertThat(hasReportedRollback(1)).isFalse();
+        assertThat(cluster.broker(1).hasReportedRollback()).isFalse();
     }
 
     @Test
@@ -88,7 +88,7 @@ class CopiedBrokerTest {
         cluster.broker(2).start();
         cluster.run(3_000);
 
-        assertThat(hasReportedRollback(2)).isTrue();
+        assertThat(cluster.broker(2).hasReportedRollback()).isTrue();
     }
 
     /** Older releases wrote the file without a CRC, so each of these changes leaves it well-formed. */
@@ -138,11 +138,6 @@ class CopiedBrokerTest {
 
     private SimDisk disk(int id) {
         return cluster.broker(id).disk();
-    }
-
-    private boolean hasReportedRollback(int id) {
-        return cluster.broker(id).broker().replicas().directories().opened().stream()
-                .anyMatch(directory -> directory.counter().lostUntil() >= 0);
     }
 
     private Replica replica(int broker, String name) {

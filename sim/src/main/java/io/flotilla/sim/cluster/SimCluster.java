@@ -219,9 +219,7 @@ public final class SimCluster {
     /** Fails if a running broker has ever reported a rollback of a disk that nobody has restored, replaced or damaged. */
     public void requireNoFalseRollback() {
         for (SimBroker broker : running()) {
-            boolean hasReported = broker.broker().replicas().directories().opened().stream()
-                    .anyMatch(directory -> directory.counter().lostUntil() >= 0);
-            if (hasReported && !broker.disk().mayBeOutdated()) {
+            if (broker.hasReportedRollback() && !broker.disk().mayBeOutdated()) {
                 throw new SimulationFailure(broker.name() + " has reported a rollback that never happened", null);
             }
         }

@@ -55,10 +55,10 @@ public final class RecoveryOracle {
                 : fork.index() <= log.lastIndex() && log.termAt(fork.index()) == fork.term();
     }
 
-    /** A leader acknowledged a record after the recovery. */
+    /** A leader acknowledged a record that must stay: one after the recovery, or one that a restore keeps. */
     public void acknowledged(long offset, int valueBytes) {
         if (acknowledged.put(offset, valueBytes) != null) {
-            world.fail("offset " + offset + " was acknowledged twice after a recovery", null);
+            world.fail("offset " + offset + " was acknowledged twice", null);
         }
     }
 
@@ -78,7 +78,7 @@ public final class RecoveryOracle {
             world.runUntil(read::isDone, 10, () -> "a read does not end");
             if (!(read.join() instanceof ReadResult.Batches batches) || firstValueBytes(batches) != valueBytes) {
                 throw new SimulationFailure(
-                        "offset " + offset + " was acknowledged after a recovery, and is lost", null);
+                        "offset " + offset + " was acknowledged, and the recovery does not explain its loss", null);
             }
         });
     }

@@ -297,6 +297,12 @@ public final class SimBroker {
                                 failure -> failure != null && failure.message().contains(UNREADABLE_END));
     }
 
+    /** Whether the running broker, or an earlier process on these files, has taken a log directory for rolled back. */
+    public boolean hasReportedRollback() {
+        return broker.replicas().directories().opened().stream()
+                .anyMatch(directory -> directory.counter().lostUntil() >= 0);
+    }
+
     /** A broker that learns of a rollback after it has opened its replicas stops. */
     private boolean isRolledBack() {
         return broker.replicas().directories().opened().stream()
