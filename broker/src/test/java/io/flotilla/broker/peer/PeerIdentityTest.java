@@ -68,6 +68,19 @@ class PeerIdentityTest extends PeerLinksFixture {
     }
 
     @Test
+    void theProcessAtABrokersAddressTakesItsNodeIdFromACopy() {
+        broker(2, 22, 1);
+        Broker copy = new Broker(1, 12).knowing(2);
+        loop.advance(100);
+        assertThat(copy.links.isConnected(2)).isTrue();
+
+        Broker original = broker(1, 11, 2);
+        loop.advance(3_000);
+        assertThat(original.links.isConnected(2)).isTrue();
+        assertThat(copy.links.isConnected(2)).isFalse();
+    }
+
+    @Test
     void aNodeIdPassesToANewProcessWhenTheOldOneIsGone() {
         Broker one = broker(1, 11, 2);
         Broker two = broker(2, 22, 1);
