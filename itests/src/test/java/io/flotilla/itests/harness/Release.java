@@ -21,6 +21,9 @@ public record Release(String classPath) {
     /** Release 0.4.0, with format version 5. */
     public static final String FOURTH_COMMIT = "d3c453e9";
 
+    /** Release 0.5.0, with format version 6. */
+    public static final String FIFTH_COMMIT = "bbcf7182";
+
     /** The code under test. */
     public static final Release PRESENT = new Release(System.getProperty("java.class.path"));
 

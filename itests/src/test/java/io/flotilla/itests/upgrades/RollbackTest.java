@@ -24,16 +24,16 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Upgrades a cluster of the previous release broker by broker, rolls it back, and upgrades it for good. Every mix of releases takes
+ * Upgrades a cluster of an earlier release broker by broker, rolls it back, and upgrades it for good. Every mix of releases takes
  * records, transactions, topics and schemas, mirrors another cluster, and continues the backups and an Iceberg table. No replica may
  * abstain, and no broker count as unfit.
  */
 @Tag("full")
 final class RollbackTest {
-    private static final int PREVIOUS_FORMAT = 5;
     private static final Map<String, String> HELD = Map.of("feature.auto.upgrade.enable", "false");
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final int PARTITIONS = 3;
@@ -74,11 +74,12 @@ final class RollbackTest {
         }
     }
 
-    @Test
-    void anUpgradeAndItsRollbackKeepEveryRecordBackupTableAndVote() throws Exception {
+    @ParameterizedTest
+    @CsvSource({Release.FIFTH_COMMIT + ", 6", Release.FOURTH_COMMIT + ", 5"})
+    void anUpgradeAndItsRollbackKeepEveryRecordBackupTableAndVote(String commit, int previousFormat) throws Exception {
         store = SeaweedFs.start(TestDirectory.empty("rollback-store"));
         store.createWarehouse();
-        Release previous = Release.build(Release.FOURTH_COMMIT);
+        Release previous = Release.build(commit);
         for (int id : BROKERS) {
             start(id, previous, Map.of());
         }
@@ -98,14 +99,14 @@ final class RollbackTest {
             // A voter that starts after the others have founded the cluster needs a readmission.
             List<String> ofFounding = distrust();
             roll(Release.PRESENT, HELD, BROKERS);
-            assertWhole(PREVIOUS_FORMAT);
+            assertWhole(previousFormat);
 
             // A rollback may follow a crash, so the old release must also recover the new one's files.
             cluster.kill(1);
             start(1, previous, Map.of());
             step();
             roll(previous, Map.of(), List.of(2, 3));
-            assertWhole(PREVIOUS_FORMAT);
+            assertWhole(previousFormat);
 
             roll(Release.PRESENT, Map.of(), BROKERS);
             assertWhole(Feature.FORMAT.highest());
