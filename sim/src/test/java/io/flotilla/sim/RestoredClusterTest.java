@@ -282,14 +282,16 @@ class RestoredClusterTest {
     @Test
     void aCompactedLogContinuesFromItsSnapshot() {
         begin(3);
-        configure(COMPACTED);
+        configure(Map.of("cleanup.policy", "compact"));
         writeForSeconds(2);
         snapshot(2);
         long end = writeForSeconds(4);
 
-        restoreAndStart(2);
-        cluster.runUntil(() -> replica(2, "t") != null);
+        restore(2);
+        start(2);
+        cluster.runUntil(() -> cluster.broker(2).broker() != null && replica(2, "t") != null);
         Replica restored = replica(2, "t");
+        assertThat(restored.isRolledBack()).isTrue();
 
         assertThat(awaitInSync("t", 3)).isEqualTo(end);
         assertThat(replica(2, "t")).isSameAs(restored);

@@ -95,7 +95,7 @@ final class BrokerChecks {
                 .mapToInt(broker -> broker.status().recoveredAfterRestore())
                 .sum();
         String message = "Brokers were restored from snapshots. %s from the most complete copy, without later records"
-                .formatted(partitions == 1 ? "1 partition continues" : partitions + " partitions continue");
+                .formatted(partitions == 1 ? "1 log continues" : partitions + " logs continue");
         return partitions == 0 ? Stream.empty() : Stream.of(new Finding(Kind.RESTORED_FROM_SNAPSHOTS, message));
     }
 
