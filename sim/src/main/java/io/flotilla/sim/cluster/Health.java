@@ -60,7 +60,15 @@ public final class Health {
             return false;
         }
         Replica replica = replica(broker, leader.replica().id());
-        return replica != null && replica.isServing() && !replica.group().core().isForgetful();
+        return replica != null
+                && replica.isServing()
+                && !replica.group().core().isForgetful()
+                && !writesBacklog(replica);
+    }
+
+    /** A disk that was full takes no records until it has written what waited for space. On slow hardware that takes seconds. */
+    private static boolean writesBacklog(Replica replica) {
+        return replica.directory().isShortOfSpace() && replica.directory().queuedBytes() > 0;
     }
 
     private static boolean runs(SimBroker broker) {

@@ -260,7 +260,9 @@ public final class SimCluster {
             }
             for (Replica replica : broker.broker().replicas().all()) {
                 lines.add(broker.name() + " " + replica.name() + (replica.isFailed() ? " STOPPED" : "") + ": "
-                        + replica.group().core().status());
+                        + " SHORT=" + replica.directory().isShortOfSpace() + " q="
+                        + replica.directory().queuedBytes() + " disk="
+                        + broker.disk().isShort() + " " + replica.group().core().status());
             }
         }
         lines.sort(null);

@@ -173,6 +173,7 @@ public final class SimDisk {
 
     /** There is room again. */
     public void makeRoom() {
+        if (full) world.trace().say(world.now(), "ROOM " + this.hashCode());
         full = false;
         files.setCapacity(Long.MAX_VALUE);
     }
