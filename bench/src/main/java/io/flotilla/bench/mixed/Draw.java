@@ -88,7 +88,7 @@ final class Draw {
         int clients = spread(64, maxClients(access));
         int batches = between(4_000, 9_000);
         int requests = Math.min(5, batches / clients);
-        int width = Math.min(16, batches / clients / requests);
+        int width = Math.min(16, Math.round((float) batches / clients / requests));
         String codec = oneOf(List.of("gzip", "gzip", "gzip", "zstd", "lz4", "snappy", "none"));
         // About 16 KB a batch, the producer's default.
         int lines =

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -52,24 +53,28 @@ public final class MixedLoad {
     /** Arguments: the seed, the seconds to play, a file with the {@link Endpoints}, and a file for the {@link Outcome}, both in JSON. */
     public static void main(String[] arguments) throws Exception {
         ObjectMapper json = new ObjectMapper();
-        Endpoints endpoints = json.readValue(new File(arguments[2]), Endpoints.class);
-        Run run = new Run(endpoints, Integer.parseInt(arguments[1]));
-        Map<String, Object> settings = endpoints.settings(Access.PLAINTEXT);
+        int seconds = Integer.parseInt(arguments[1]);
+        File endpoints = new File(arguments[2]);
+        Run run = new Run(json.readValue(endpoints, Endpoints.class), seconds);
+        Map<String, Object> settings = run.endpoints().settings(Access.PLAINTEXT);
         // A retried creation would find its own topics.
         settings.put("request.timeout.ms", SET_UP_SECONDS * 1_000);
         try (Admin admin = Admin.create(settings)) {
             MixedLoad load = new MixedLoad(Draw.plan(Long.parseLong(arguments[0])), run, admin);
-            json.writeValue(new File(arguments[3]), load.play());
+            load.setUp();
+            try (QuietProcess quiet = new QuietProcess(seconds, endpoints)) {
+                json.writeValue(new File(arguments[3]), load.play(quiet));
+            }
         }
     }
 
-    private Outcome play() throws Exception {
-        setUp();
+    private Outcome play(QuietProcess quiet) throws Exception {
         Map<String, Run.Task> tasks = new LinkedHashMap<>();
-        for (Application application : plan.applications()) {
+        for (Application application : plan.others()) {
             tasks.put(application.name(), application.prepare(run));
         }
-        // The first consumer has created the offsets topic.
+        quiet.awaitReady();
+        // Its consumer has created the offsets topic.
         awaitPreferredLeaders();
         List<MetricsWatch> watches =
                 run.endpoints().metricsPorts().stream().map(MetricsWatch::new).toList();
@@ -78,6 +83,7 @@ public final class MixedLoad {
         }
         Map<String, Long> epochsBefore = leaderEpochs();
 
+        quiet.begin();
         run.begin();
         tasks.forEach(run::spawn);
         watches.forEach(watch -> run.spawn(METRICS, () -> watch.watch(run)));
@@ -87,15 +93,23 @@ public final class MixedLoad {
         watches.forEach(watch -> run.attempt(METRICS, watch::scrape));
         List<BrokerFigures> brokers =
                 watches.stream().map(MetricsWatch::figures).toList();
-        Audit audit = new Audit(run, topics.stream().collect(Collectors.toMap(Topic::name, Topic::unit)));
+        Map<String, Long> lost =
+                new Audit(run, topics.stream().collect(Collectors.toMap(Topic::name, Topic::unit))).findLost();
+        QuietProcess.Result result = quiet.awaitResult();
         return new Outcome(
-                Outcome.Waits.ofSeconds(plan.quiet().acknowledgementWaits()),
-                Outcome.Waits.ofSeconds(plan.quiet().deliveryWaits()),
+                result.acknowledgements(),
+                result.deliveries(),
                 run.work(),
-                run.errors(),
-                audit.findLost(),
+                union(run.errors(), result.clientErrors()),
+                union(lost, result.lost()),
                 elections(epochsBefore, epochsAfter, brokers),
                 brokers);
+    }
+
+    private static Map<String, Long> union(Map<String, Long> some, Map<String, Long> others) {
+        Map<String, Long> all = new TreeMap<>(some);
+        all.putAll(others);
+        return all;
     }
 
     /** Each new leader epoch is an election, unless the balancer transferred the leadership. */

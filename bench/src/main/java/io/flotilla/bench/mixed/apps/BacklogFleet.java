@@ -7,6 +7,7 @@ import io.flotilla.bench.mixed.client.Run;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -23,6 +24,8 @@ public record BacklogFleet(
         implements Application {
     private static final int PARTITIONS = 48;
 
+    private record Route(int broker, RawRequest request) {}
+
     @Override
     public String describe() {
         return "at %d %%, %s: %d producers each release %d requests with %d batches of %d log lines, codec %s"
@@ -35,33 +38,34 @@ public record BacklogFleet(
     }
 
     @Override
-    public Run.Task prepare(Run run) {
+    public Run.Task prepare(Run run) throws IOException, InterruptedException {
         MemoryRecords batch = LogLines.batch(new Random(clients), codec, lines);
-        return () -> release(run, batch);
-    }
-
-    private void release(Run run, MemoryRecords batch) throws IOException, InterruptedException {
-        record Route(int broker, RawRequest request) {}
-        run.sleepUntil(run.at(atPercent / 2));
         List<Route> routes = run.partitionsByLeader(name).entrySet().stream()
                 .flatMap(led -> slices(led.getValue()).stream()
                         .map(slice -> new Route(led.getKey(), RawRequest.produce(name, slice, batch))))
                 .toList();
-        try (Fleet fleet = Fleet.connect(run, name, access, clients, client -> routes.get(client % routes.size())
-                .broker())) {
-            run.sleepUntil(run.at(atPercent));
-            fleet.each((client, connection) -> {
-                for (int i = 0; i < requests; i++) {
-                    connection.send(routes.get(client % routes.size()).request());
-                }
-            });
-            fleet.each((client, connection) -> {
-                RawRequest request = routes.get(client % routes.size()).request();
-                for (int i = 0; i < requests; i++) {
-                    fleet.enter(connection.receive(request, ProduceResponseData.class), batch);
-                }
-            });
-        }
+        IntFunction<Route> routeOf = client -> routes.get(client % routes.size());
+        Fleet fleet = Fleet.connect(
+                run, name, access, clients, client -> routeOf.apply(client).broker());
+        return () -> {
+            try (fleet) {
+                run.sleepUntil(run.at(atPercent));
+                release(fleet, routeOf, batch);
+            }
+        };
+    }
+
+    private void release(Fleet fleet, IntFunction<Route> routeOf, MemoryRecords batch) throws InterruptedException {
+        fleet.each((client, connection) -> {
+            for (int i = 0; i < requests; i++) {
+                connection.send(routeOf.apply(client).request());
+            }
+        });
+        fleet.each((client, connection) -> {
+            for (int i = 0; i < requests; i++) {
+                fleet.enter(connection.receive(routeOf.apply(client).request(), ProduceResponseData.class), batch);
+            }
+        });
     }
 
     private List<List<Integer>> slices(List<Integer> partitions) {

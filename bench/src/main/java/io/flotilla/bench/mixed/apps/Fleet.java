@@ -21,8 +21,6 @@ final class Fleet implements AutoCloseable {
     /** Enough, because the sockets' buffers take what a client sends. More would starve the other applications' threads. */
     private static final int THREADS = 16;
 
-    private static final int CONNECTING_THREADS = 3;
-
     /** What each client does; they count from 0. Runs on several threads at once. */
     interface Action {
         void take(int client, RawConnection connection) throws IOException;
@@ -47,14 +45,14 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Connects the clients a few at a time, or as many as connect before the run is over.
+     * Connects all clients, or as many as connect before the run is over.
      *
      * @param broker of each client
      */
     static Fleet connect(Run run, String name, Access access, int clients, IntUnaryOperator broker)
             throws InterruptedException {
         Fleet fleet = new Fleet(run, name, clients);
-        fleet.dial(CONNECTING_THREADS, client -> run.dialer().connect(access, broker.applyAsInt(client)));
+        fleet.dial(client -> run.dialer().connect(access, broker.applyAsInt(client)));
         return fleet;
     }
 
@@ -62,12 +60,12 @@ final class Fleet implements AutoCloseable {
     static Fleet start(Run run, String name, Access access, int clients, IntUnaryOperator broker)
             throws InterruptedException {
         Fleet fleet = new Fleet(run, name, clients);
-        fleet.dial(THREADS, client -> run.dialer().connectAsNewProcess(access, broker.applyAsInt(client)));
+        fleet.dial(client -> run.dialer().connectAsNewProcess(access, broker.applyAsInt(client)));
         return fleet;
     }
 
-    private void dial(int threads, Dial dial) throws InterruptedException {
-        inParallel(threads, client -> {
+    private void dial(Dial dial) throws InterruptedException {
+        inParallel(client -> {
             if (!run.isOver()) {
                 connections.set(client, dial.open(client));
                 run.count(name, "connected", 1);
@@ -77,7 +75,7 @@ final class Fleet implements AutoCloseable {
 
     /** Returns when every client has taken the action. */
     void each(Action action) throws InterruptedException {
-        inParallel(THREADS, client -> {
+        inParallel(client -> {
             RawConnection connection = connections.get(client);
             if (connection != null) {
                 action.take(client, connection);
@@ -85,10 +83,10 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    private void inParallel(int maxThreads, Step step) throws InterruptedException {
+    private void inParallel(Step step) throws InterruptedException {
         AtomicInteger next = new AtomicInteger();
         List<Thread> threads = new ArrayList<>();
-        while (threads.size() < Math.min(maxThreads, connections.length())) {
+        while (threads.size() < Math.min(THREADS, connections.length())) {
             threads.add(run.spawn(name, () -> {
                 for (int client = next.getAndIncrement();
                         client < connections.length();

@@ -35,12 +35,12 @@ public record MetadataFleet(
     }
 
     @Override
-    public Run.Task prepare(Run run) {
+    public Run.Task prepare(Run run) throws InterruptedException {
         RawRequest request =
                 RawRequest.metadata(topics().stream().map(Topic::name).toList());
+        Fleet fleet = Fleet.connect(run, name, access, clients, client -> broker);
         return () -> {
-            run.sleepUntil(run.at(atPercent / 2));
-            try (Fleet fleet = Fleet.connect(run, name, access, clients, client -> broker)) {
+            try (fleet) {
                 for (int percent = atPercent; run.sleepUntil(run.at(percent)); percent += everyPercent) {
                     refresh(run, fleet, request);
                 }

@@ -50,9 +50,10 @@ public record StalledFleet(String name, Access access, int atPercent, int client
                     (client, connection) -> writers.enter(connection.call(produce, ProduceResponseData.class), batch));
         }
         RawRequest fetch = RawRequest.fetch(name, leader.getValue(), 0);
+        Fleet fleet = Fleet.connect(run, name, access, clients, client -> leader.getKey());
         return () -> {
-            run.sleepUntil(run.at(atPercent));
-            try (Fleet fleet = Fleet.connect(run, name, access, clients, client -> leader.getKey())) {
+            try (fleet) {
+                run.sleepUntil(run.at(atPercent));
                 fleet.each((client, connection) -> connection.send(fetch));
                 run.sleepUntil(run.at(100));
             }
