@@ -35,6 +35,7 @@ final class DiskMeter {
 
     private volatile long budget = FIRST_BUDGET;
     private volatile int syncCostBytes = FlushTarget.SYNC_COST_BYTES;
+    private volatile long plannedBytes;
     private volatile long zeroBytes;
     private volatile long peakBytesPerSecond;
     private volatile long syncNanos;
@@ -47,7 +48,6 @@ final class DiskMeter {
     private int oldestLatency;
     private long endedAtNanos;
     private int fullRounds;
-    private long plannedBytes;
 
     /** Four times the largest round that ended in time, and at least {@link #FIRST_PROVEN_BYTES}. No round is larger. */
     private long provenBytes = FIRST_PROVEN_BYTES;
@@ -123,6 +123,11 @@ final class DiskMeter {
     /** The round wrote zeros to extend the redo journal. They take bandwidth, but are no part of a budget. */
     void journalGrew(long bytes) {
         zeroBytes = bytes;
+    }
+
+    /** A write of this round failed, as on a full disk. Its planned bytes took no time, so they say nothing about the disk's speed. */
+    void stalled() {
+        plannedBytes = 0;
     }
 
     void endRound() {

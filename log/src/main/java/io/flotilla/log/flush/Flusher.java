@@ -338,6 +338,7 @@ public final class Flusher {
     }
 
     private void stall(FlushTarget target, ShortageException e) {
+        meter.stalled();
         boolean isFirst = stalled.isEmpty();
         stalled.put(target, e);
         if (isFirst) {
