@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 
 /**
@@ -91,8 +92,8 @@ final class PeerReception {
         private volatile long heardNanos;
         private volatile boolean gone;
 
-        /** Its newest stamps, while it may be a copy. Guarded by the guest. */
-        private List<DirectoryStamp> unconfirmed = List.of();
+        /** Its newest stamps, while it may be a copy. */
+        private final AtomicReference<List<DirectoryStamp>> unconfirmed = new AtomicReference<>(List.of());
 
         Guest(int nodeId, long incarnation, long session, Connection connection, long heardNanos) {
             this.nodeId = nodeId;
@@ -150,13 +151,11 @@ final class PeerReception {
     }
 
     private void takeStamps(Guest guest, PeerHelloRequest hello) {
-        synchronized (guest) {
-            guest.unconfirmed = hello.stamps().stream()
-                    .map(stamp -> new DirectoryStamp(stamp.directory(), stamp.run(), stamp.count()))
-                    .toList();
-            if (isReached(guest.nodeId, guest.incarnation) || advertisesDialedAddress(hello)) {
-                confirmStamps(guest);
-            }
+        guest.unconfirmed.set(hello.stamps().stream()
+                .map(stamp -> new DirectoryStamp(stamp.directory(), stamp.run(), stamp.count()))
+                .toList());
+        if (isReached(guest.nodeId, guest.incarnation) || advertisesDialedAddress(hello)) {
+            confirmStamps(guest);
         }
     }
 
@@ -183,10 +182,7 @@ final class PeerReception {
     }
 
     private void confirmStamps(Guest guest) {
-        synchronized (guest) {
-            identity.stamps().remember(guest.nodeId, guest.unconfirmed);
-            guest.unconfirmed = List.of();
-        }
+        identity.stamps().remember(guest.nodeId, guest.unconfirmed.getAndSet(List.of()));
     }
 
     /** Decides on a lane, which shares the fate of its link. An accepted one must end with {@link #laneClosed}. */
