@@ -51,7 +51,8 @@ final class MonitoringTest {
                 .run()
                 .orFail();
         List<String> alerts = find("(?<=alert: )\\w+", RULES);
-        assertThat(find("(?<=alertname=\")\\w+", RULES.resolveSibling("alerts.test.yml")))
+        assertThat(find("(?<=alertname=\")\\w+", RULES.resolveSibling("alerts.test.yml")).stream()
+                        .distinct())
                 .isEqualTo(alerts);
         assertThat(find("(?<=\\| `)Flotilla\\w+", Path.of("../docs/reference/metrics.md")))
                 .isEqualTo(alerts);
