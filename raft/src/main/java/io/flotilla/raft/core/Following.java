@@ -90,11 +90,10 @@ final class Following {
                 || !RecoveryTerms.isRecoveryBetween(log.lastTerm(), message.term())) {
             return 0;
         }
-        if (message instanceof SnapshotRequest snapshot && contradicts(snapshot.lastIndex(), snapshot.lastTerm())) {
-            return snapshot.lastIndex();
-        }
-        if (message instanceof SnapshotRequest snapshot && mayHideConflict(snapshot)) {
-            return log.commitIndex() > 0 ? log.commitIndex() : log.lastIndex();
+        if (message instanceof SnapshotRequest snapshot
+                && (contradicts(snapshot.lastIndex(), snapshot.lastTerm()) || mayHideConflict(snapshot))) {
+            // A snapshot does not show where the histories split, so that may be among the committed entries.
+            return Math.min(snapshot.lastIndex(), log.commitIndex() > 0 ? log.commitIndex() : log.lastIndex());
         }
         if (message instanceof AppendRequest request) {
             if (contradicts(request.prevIndex(), request.prevTerm())) {

@@ -241,4 +241,20 @@ class ForcedConfigurationTest {
                 .as("before the log's start")
                 .isEqualTo(1);
     }
+
+    @Test
+    void aSnapshotThatContradictsAnUncommittedEntryMayHideACommittedOne() {
+        RaftCore old = survivor();
+        int term = RecoveryTerms.next(1, 0);
+        old.learnRecovery(term);
+        drain(old);
+        long last = old.lastIndex();
+        assertThat(last).isGreaterThan(old.commitIndex());
+
+        assertThat(old.supersededIndex(new SnapshotRequest(term, last, term, old.configuration(), 0, 1, 0, 0)))
+                .isEqualTo(old.commitIndex());
+        assertThat(old.supersededIndex(new SnapshotRequest(term, last, 1, old.configuration(), 0, 1, 0, 0)))
+                .as("a snapshot of the same history")
+                .isZero();
+    }
 }
