@@ -15,9 +15,6 @@ import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.sim.world.Trace;
 import io.flotilla.sim.world.Variant;
-import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.ForceReplicaRequest;
-import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -161,12 +158,7 @@ final class RecoverySimulation {
         script.pass(1_000);
         Replica replica = survivor.broker().replicas().get(id);
         long lastIndex = replica.log().lastIndex();
-        var request = new ForceReplicaRequest(id.topicId(), id.partition(), replica.term(), lastIndex);
-        ForceReplicaResponse response = script.call(survivor, request, ForceReplicaResponse.class);
-        if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
-            throw new SimulationFailure("the recovery of " + replica.name() + " failed: " + response, null);
-        }
-        oracle.recovered(id, lastIndex + 1, response.term());
+        oracle.recovered(id, lastIndex + 1, script.force(survivor, replica));
     }
 
     private void returnWithoutSurvivor() {

@@ -4,6 +4,8 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.raft.core.QuorumView;
+import io.flotilla.raft.core.RaftStatus;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.faults.CopiedDirectories;
 import io.flotilla.sim.faults.Fault;
@@ -126,6 +128,7 @@ final class RestoreSimulation {
         }
         if (kind == Copies.CLOSE_SNAPSHOTS) {
             removeContradictedLogs();
+            script.heal(() -> List.of(PartitionId.METADATA, id).forEach(this::recoverIfSplit));
         }
         script.healAndCheck(id, oracle);
         if (kind == Copies.ARCHIVES && cluster.all().stream().anyMatch(SimBroker::hasReportedRollback)) {
@@ -151,6 +154,34 @@ final class RestoreSimulation {
                 broker.start();
             }
         }
+    }
+
+    /**
+     * The two older copies may also learn of their rollback after that election. Both histories can then have acknowledged records, so
+     * the group waits, and an operator continues from the longer log.
+     */
+    private void recoverIfSplit(PartitionId id) {
+        for (SimBroker broker : cluster.running()) {
+            Replica newest = broker.broker().replicas().get(id);
+            long split = cluster.running().stream()
+                    .map(other -> other.broker().replicas().get(id))
+                    .filter(other -> newest != null && other != null && hasElectedWithout(other, newest))
+                    .count();
+            if (split == BROKERS - 1) {
+                world.note("the operator recovers " + newest.name() + " from " + broker.name());
+                script.force(broker, newest);
+                return;
+            }
+        }
+    }
+
+    private static boolean hasElectedWithout(Replica older, Replica newest) {
+        RaftStatus elected = older.quorum().status();
+        RaftStatus missed = newest.quorum().status();
+        return older.isRolledBack()
+                && older.leaderId() == QuorumView.NO_NODE
+                && elected.lastTerm() > missed.lastTerm()
+                && elected.lastIndex() < missed.lastIndex();
     }
 
     private List<Copy> archive() {

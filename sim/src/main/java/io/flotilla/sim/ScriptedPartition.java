@@ -15,6 +15,8 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.ProduceResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +83,11 @@ final class ScriptedPartition {
 
     /** Starts all brokers, and restarts those that ask for it, until every replica votes. */
     void heal() {
+        heal(() -> {});
+    }
+
+    /** @param operator acts once a second until then, and may let time pass */
+    void heal(Runnable operator) {
         for (int second = 0; cluster.ailing() != null; second++) {
             if (second == Simulation.PATIENCE_SECONDS) {
                 throw new SimulationFailure(
@@ -94,9 +101,22 @@ final class ScriptedPartition {
                     broker.stop();
                 }
             }
+            operator.run();
             cluster.all().forEach(SimBroker::start);
             pass(1_000);
         }
+    }
+
+    /** Forces a group to continue from one broker's replica, and returns the new term. */
+    int force(SimBroker broker, Replica replica) {
+        PartitionId id = replica.id();
+        var request = new ForceReplicaRequest(
+                id.topicId(), id.partition(), replica.term(), replica.log().lastIndex());
+        ForceReplicaResponse response = call(broker, request, ForceReplicaResponse.class);
+        if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
+            throw new SimulationFailure("the recovery of " + replica.name() + " failed: " + response, null);
+        }
+        return response.term();
     }
 
     SimBroker awaitLeader(PartitionId id) {

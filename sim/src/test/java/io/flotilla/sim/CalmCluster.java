@@ -232,9 +232,16 @@ final class CalmCluster {
 
     /** Forces the metadata to continue from one broker's copy. */
     void recoverMetadata(int survivor) {
-        Replica metadata = broker(survivor).broker().replicas().metadata();
+        recover(survivor, broker(survivor).broker().replicas().metadata());
+    }
+
+    /** Forces a group to continue from that broker's replica. */
+    void recover(int survivor, Replica replica) {
         var force = new ForceReplicaRequest(
-                metadata.id().topicId(), 0, metadata.term(), metadata.log().lastIndex());
+                replica.id().topicId(),
+                replica.id().partition(),
+                replica.term(),
+                replica.log().lastIndex());
         short error = await(call(survivor, force, 0, ForceReplicaResponse.class, ForceReplicaResponse::errorCode));
         assertThat(error).isZero();
     }

@@ -107,6 +107,26 @@ class RestoredClusterTest {
     }
 
     @Test
+    void anElectionAmongOlderSnapshotsLeavesTheChoiceOfHistoryToAnOperator() {
+        begin(3);
+        snapshot(1);
+        snapshot(2);
+        long end = snapshotInTurn(3);
+        restore(1, 2, 3);
+        start(1, 2);
+        put("t", "key", "after the restore");
+        IntStream.of(1, 2).forEach(id -> cluster.broker(id).kill());
+
+        start(3, 1, 2);
+        cluster.run(15_000);
+        assertThat(cluster.leaderOf("t-0")).isZero();
+
+        cluster.recover(3, replica(3, "t"));
+        assertThat(awaitInSync("t", 3)).isEqualTo(end);
+        assertThat(List.of(1, 2)).allMatch(id -> strays(id).stream().anyMatch(name -> name.startsWith("t-0")));
+    }
+
+    @Test
     void aPartitionWaitsForItsMissingReplicaThroughRestartsOfTheOthers() {
         cluster.start(6);
         cluster.createTopic("t", 4, 5, 6);

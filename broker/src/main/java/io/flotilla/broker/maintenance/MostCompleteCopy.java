@@ -65,7 +65,7 @@ final class MostCompleteCopy {
         boolean mustWait = brokers(copies, State.ROLLED_BACK).isEmpty()
                 || !brokers(copies, State.LOST).isDisjointFrom(voters)
                 || copies.stream().anyMatch(copy -> canElect(intact, copy.members()))
-                || copies.stream().anyMatch(copy -> copy.commitIndex() > best.lastIndex());
+                || mayHaveSplit(best, copies);
         boolean canLead = best.lastIndex() == 0
                 ? group.kind() == Kind.NEVER_MOVED
                 : best.members().members().contains(best.broker());
@@ -79,6 +79,14 @@ final class MostCompleteCopy {
                         || copies.stream()
                                 .allMatch(copy ->
                                         answered.containsAll(copy.members().members())));
+    }
+
+    /**
+     * Older snapshots may have elected a leader before they learned of their rollback. A longer log of an earlier term then has committed
+     * entries that they lack. Its commit index need not show that, because a snapshot may hold an old one.
+     */
+    private static boolean mayHaveSplit(Copy best, List<Copy> copies) {
+        return copies.stream().anyMatch(copy -> copy.lastIndex() > best.lastIndex());
     }
 
     /** A recovery would discard what such a leader commits after the replicas have answered. */

@@ -23,7 +23,7 @@ class MostCompleteCopyTest {
     void theLongestLogOfTheLatestTermContinuesWhateverItsState() {
         assertThat(chosen(THREE, copy(1, ROLLED_BACK, 5), copy(2, ROLLED_BACK, 9), copy(3, INTACT, 7)))
                 .isEqualTo(2);
-        Copy later = new Copy(1, ROLLED_BACK, 2, 2, 5, 0, VOTERS);
+        Copy later = new Copy(1, ROLLED_BACK, 2, 2, 9, 0, VOTERS);
         assertThat(chosen(THREE, later, copy(2, ROLLED_BACK, 9), copy(3, INTACT, 7)))
                 .isEqualTo(1);
     }
@@ -75,10 +75,12 @@ class MostCompleteCopyTest {
     }
 
     @Test
-    void aCopyMustReachWhatAnyOtherKnowsToBeCommitted() {
+    void aLongerLogOfAnEarlierTermBlocksTheRecoveryWhateverItKnowsToBeCommitted() {
         Copy later = new Copy(1, ROLLED_BACK, 2, 2, 5, 0, VOTERS);
         Copy committed = new Copy(3, INTACT, 1, 1, 7, 6, VOTERS);
         assertThat(chosen(THREE, later, copy(2, ROLLED_BACK, 1), committed)).isEqualTo(WAITS);
+        assertThat(chosen(THREE, later, copy(2, ROLLED_BACK, 1), copy(3, INTACT, 6)))
+                .isEqualTo(WAITS);
     }
 
     @Test
