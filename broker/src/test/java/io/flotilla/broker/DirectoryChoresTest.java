@@ -49,7 +49,7 @@ class DirectoryChoresTest {
         serve("a");
         denyAccessTo("__cluster_metadata-0");
 
-        assertThatThrownBy(() -> serve("a")).hasMessageContaining("AccessDeniedException");
+        assertThatThrownBy(() -> serve("a")).hasMessageContainingAll("AccessDeniedException", "chown");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.log.model.LogDirectoryException;
 import io.flotilla.log.model.LogId;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -106,6 +107,9 @@ public final class LogDirectories {
                 } catch (LogDirectoryException | TooManyOpenFilesException e) {
                     // Of a directory that could not be looked at it must not be told that it has failed.
                     throw e;
+                } catch (AccessDeniedException e) {
+                    unusable.add(new Unusable(
+                            path, e + ". The broker's user must own all its files; after a copy, run `chown -R`"));
                 } catch (IOException e) {
                     unusable.add(new Unusable(path, e.toString()));
                 }
