@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.clusterbackup.StatePart.Settings;
 import io.flotilla.broker.config.listeners.SaslProperties;
-import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Adds another cluster's saved state to this one, on the metadata leader. Made for one request. */
 public final class StateRestore {
-    private static final String TOPIC_RULES = LogProperties.TOPIC_RULES.name();
+    private static final String TOPIC_RULES = BrokerProperties.TOPIC_RULES.name();
 
     private final SavedCluster saved;
     private final long offsetsSavedMs;

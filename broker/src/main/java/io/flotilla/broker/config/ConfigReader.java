@@ -9,10 +9,8 @@ import io.flotilla.broker.config.listeners.NameCollisions;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupProperties;
-import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.properties.RemoteStorageProperties;
-import io.flotilla.broker.config.properties.ReplicationProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
@@ -104,7 +102,7 @@ public final class ConfigReader {
         MirrorLinkProperties.check(draft);
         checkClusterSettings();
         DependentLimits.reconcile(draft);
-        ReplicationProperties.deriveDefaultFactor(draft);
+        BrokerProperties.deriveDefaultFactor(draft);
         refuseIfAnyProblem();
         SortedMap<String, String> texts = new TreeMap<>();
         draft.entries.forEach((name, entry) -> texts.put(name, entry.value().trim()));
@@ -118,9 +116,9 @@ public final class ConfigReader {
     }
 
     private void checkClusterSettings() {
-        if (draft.isSet(LogProperties.TOPIC_RULES)
-                && !draft.get(LogProperties.TOPIC_RULES).equals(LogProperties.TOPIC_RULES.defaultText())) {
-            draft.problem(LogProperties.TOPIC_RULES, "applies to the whole cluster; set it with `flotilla apply`");
+        if (draft.isSet(BrokerProperties.TOPIC_RULES)
+                && !draft.get(BrokerProperties.TOPIC_RULES).equals(BrokerProperties.TOPIC_RULES.defaultText())) {
+            draft.problem(BrokerProperties.TOPIC_RULES, "applies to the whole cluster; set it with `flotilla apply`");
         }
         // Only a warning, because released brokers start with such a file.
         if (draft.get(UploadProperties.BACKUP) && !draft.get(RemoteStorageProperties.ENABLE)) {

@@ -1,6 +1,6 @@
 package io.flotilla.broker.config;
 
-import io.flotilla.broker.config.properties.ReplicationProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import java.util.Map;
@@ -19,7 +19,7 @@ public record Durability(int minInSyncReplicas, long maxLagMs, long flushMessage
     static Durability of(Map<String, String> topic, ConfigLayers layers) {
         return new Durability(
                 TopicProperties.MIN_INSYNC_REPLICAS.value(topic, layers),
-                layers.value(ReplicationProperties.MAX_LAG_MS),
+                layers.value(BrokerProperties.MAX_LAG_MS),
                 TopicProperties.FLUSH_MESSAGES.value(topic, layers),
                 TopicProperties.FLUSH_MS.value(topic, layers));
     }

@@ -18,18 +18,18 @@ public enum SettingScope {
     TOPIC,
     GROUP;
 
+    /** Returns the setting that a user may write under this name. */
+    public Optional<Property<?>> find(String name) {
+        return switch (this) {
+            case BROKER -> Optional.ofNullable(BrokerSettings.find(name));
+            case TOPIC -> Optional.ofNullable(TopicProperties.find(name)).map(known -> known.property());
+            case GROUP -> Optional.ofNullable(GroupKeys.find(name)).map(known -> known.property());
+        };
+    }
+
     /** Returns why changing a setting has no effect; empty if it has one, or if the name is unknown. */
     public Optional<String> whyIgnored(String name) {
-        return switch (this) {
-            case BROKER ->
-                Optional.<Property<?>>ofNullable(BrokerSettings.find(name)).flatMap(SettingScope::whyBrokersIgnore);
-            case TOPIC ->
-                Optional.ofNullable(TopicProperties.find(name))
-                        .flatMap(known -> known.property().whyIgnored());
-            case GROUP ->
-                Optional.ofNullable(GroupKeys.find(name))
-                        .flatMap(known -> known.property().whyIgnored());
-        };
+        return find(name).flatMap(this == BROKER ? SettingScope::whyBrokersIgnore : Property::whyIgnored);
     }
 
     public boolean takesEffect(String name) {

@@ -2,9 +2,8 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.DeadLetterTopics;
 import io.flotilla.broker.config.DeletionProtection;
-import io.flotilla.broker.config.properties.GroupKey;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
-import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
@@ -147,11 +146,6 @@ final class ConfigChanges {
                 case ConfigResource.GROUP -> {
                     rules.checkGroup(after, layers);
                     checkDeadLetterTopic(before, after);
-                    GroupKeys.OF_FORMAT_4.stream()
-                            .map(GroupKey::name)
-                            .filter(after::containsKey)
-                            .forEach(name ->
-                                    Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_4, state.features));
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> {
@@ -317,7 +311,7 @@ final class ConfigChanges {
         return entry.configOperation() == DELETE
                 && entry.name().equals(DeletionProtection.NAME)
                 && !ExplicitReset.VALUE.equals(entry.value())
-                && layers.value(LogProperties.DEFAULT_DELETION_PROTECTION);
+                && layers.value(BrokerProperties.DEFAULT_DELETION_PROTECTION);
     }
 
     private static String given(String name, String value) {

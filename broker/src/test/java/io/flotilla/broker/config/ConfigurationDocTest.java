@@ -54,10 +54,10 @@ class ConfigurationDocTest {
 
     private static String brokerTables() {
         StringBuilder out = new StringBuilder();
-        for (BrokerProperties.Section section : BrokerProperties.SECTIONS) {
-            out.append("\n## ").append(section.title()).append("\n\n");
+        for (BrokerProperties.Heading heading : BrokerProperties.headings()) {
+            out.append("\n## ").append(heading.title()).append("\n\n");
             out.append("| Property | Default | Allowed | Changeable | Meaning |\n|---|---|---|---|---|\n");
-            for (Property<?> property : section.properties()) {
+            for (Property<?> property : heading.properties()) {
                 out.append(row(property, property.dynamic() ? "yes" : ""));
             }
         }

@@ -1,6 +1,6 @@
 package io.flotilla.cli.apply;
 
-import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.topicrules.AllowedValues;
 import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.cli.options.CommandException;
@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 final class TopicRulesSection {
     static final String KEY = "topic-rules";
 
-    private static final String SETTING = LogProperties.TOPIC_RULES.name();
+    private static final String SETTING = BrokerProperties.TOPIC_RULES.name();
     private static final int MAX_RULES = 1_000;
     private static final int MAX_DETAILS = 100;
 

@@ -1,8 +1,8 @@
 package io.flotilla.broker.config.iceberg;
 
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,7 +30,9 @@ public final class IcebergProperties {
             "s3.path-style-access",
             "s3.sse.type");
 
-    public static final Property<String> CATALOG_URI = Property.parsed(
+    public static final Section SECTION = new Section();
+
+    public static final Property<String> CATALOG_URI = SECTION.parsed(
                     CATALOG_PREFIX + "uri", ValueType.STRING, URL_FORM, IcebergProperties::uri)
             .emptyIsUnset()
             .doc(
@@ -39,19 +41,18 @@ public final class IcebergProperties {
 
     public static final Property<String> NAMESPACE = IcebergTopic.dottedName("iceberg.namespace", false)
             .byDefault("flotilla")
+            .in(SECTION)
             .doc("The namespace of tables whose `iceberg.table` names none, the same on every broker.");
 
-    public static final Property<Long> COMMIT_INTERVAL_MS = Property.longInteger("iceberg.commit.interval.ms")
+    public static final Property<Long> COMMIT_INTERVAL_MS = SECTION.longInteger("iceberg.commit.interval.ms")
             .range(100, 86_400_000)
             .byDefault("60000")
             .doc("How often a table gets new rows, in milliseconds. A shorter interval makes more and smaller files.");
 
-    public static final Property<Integer> THREADS = Property.integer("iceberg.threads")
+    public static final Property<Integer> THREADS = SECTION.integer("iceberg.threads")
             .range(1, 256)
             .byDefault("2")
             .doc("Threads that write the tables' data files.");
-
-    public static final List<Property<?>> ALL = List.of(CATALOG_URI, NAMESPACE, COMMIT_INTERVAL_MS, THREADS);
 
     private IcebergProperties() {}
 

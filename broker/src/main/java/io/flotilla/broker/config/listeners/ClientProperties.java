@@ -1,13 +1,15 @@
 package io.flotilla.broker.config.listeners;
 
 import io.flotilla.broker.config.read.Property;
-import java.util.List;
+import io.flotilla.broker.config.read.Section;
 import org.jspecify.annotations.NullMarked;
 
 /** The settings of a Kafka consumer that a mirror link honors, apart from its address and security. */
 @NullMarked
 public final class ClientProperties {
-    public static final Property<String> CLIENT_ID = Property.text("client.id")
+    public static final Section SECTION = new Section();
+
+    public static final Property<String> CLIENT_ID = SECTION.text("client.id")
             .emptyIsUnset()
             .byDefault("flotilla-mirror")
             .doc("The link's name in the source's quotas and logs.");
@@ -55,27 +57,13 @@ public final class ClientProperties {
     public static final Property<Long> RETRY_BACKOFF_MAX_MS =
             longNumber("retry.backoff.max.ms").byDefault("1000").doc("A partition's longest pause.");
 
-    public static final List<Property<?>> ALL = List.of(
-            CLIENT_ID,
-            REQUEST_TIMEOUT_MS,
-            SETUP_TIMEOUT_MS,
-            FETCH_MAX_BYTES,
-            PARTITION_FETCH_BYTES,
-            FETCH_MIN_BYTES,
-            FETCH_MAX_WAIT_MS,
-            METADATA_MAX_AGE_MS,
-            RECONNECT_BACKOFF_MS,
-            RECONNECT_BACKOFF_MAX_MS,
-            RETRY_BACKOFF_MS,
-            RETRY_BACKOFF_MAX_MS);
-
     private ClientProperties() {}
 
     private static Property.Draft<Integer> number(String name) {
-        return Property.integer(name).range(0, Integer.MAX_VALUE).emptyIsUnset();
+        return SECTION.integer(name).range(0, Integer.MAX_VALUE).emptyIsUnset();
     }
 
     private static Property.Draft<Long> longNumber(String name) {
-        return Property.longInteger(name).range(0, Long.MAX_VALUE).emptyIsUnset();
+        return SECTION.longInteger(name).range(0, Long.MAX_VALUE).emptyIsUnset();
     }
 }

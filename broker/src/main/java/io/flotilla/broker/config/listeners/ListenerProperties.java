@@ -2,6 +2,7 @@ package io.flotilla.broker.config.listeners;
 
 import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
 import java.util.ArrayList;
@@ -20,20 +21,32 @@ public final class ListenerProperties {
     private static final Pattern NAME = Pattern.compile("[\\w-]+");
     private static final String ENDPOINTS = "NAME://host:port,...";
 
-    public static final Property<List<Endpoint>> LISTENERS = Property.parsed(
-                    "listeners", ValueType.LIST, ENDPOINTS, ListenerProperties::endpoints)
+    public static final Section ADDRESSES = new Section();
+
+    public static final Property<List<HostPort>> BOOTSTRAP_SERVERS = ADDRESSES
+            .parsed("controller.quorum.bootstrap.servers", ValueType.LIST, "host:port,...", text -> items(text).stream()
+                    .map(HostPort::parse)
+                    .toList())
+            .emptyIsUnset()
+            .doc(
+                    "Without `controller.quorum.voters` it may name only this broker, which then forms a cluster of its own."
+                            + " With `controller.quorum.voters` it is not used.");
+
+    public static final Property<List<Endpoint>> LISTENERS = ADDRESSES
+            .parsed("listeners", ValueType.LIST, ENDPOINTS, ListenerProperties::endpoints)
             .byDefault("PLAINTEXT://127.0.0.1:9092")
             .doc("Where this broker accepts connections. Loopback by default, because PLAINTEXT lets anyone in;"
                     + " an empty host means all interfaces.");
 
-    public static final Property<List<Endpoint>> ADVERTISED_LISTENERS = Property.parsed(
-                    "advertised.listeners", ValueType.LIST, ENDPOINTS, ListenerProperties::endpoints)
+    public static final Property<List<Endpoint>> ADVERTISED_LISTENERS = ADDRESSES
+            .parsed("advertised.listeners", ValueType.LIST, ENDPOINTS, ListenerProperties::endpoints)
             .emptyIsUnset()
             .doc(
                     "The address that clients of each listener connect to. A listener that is not named here advertises its"
                             + " address in `listeners`. An empty host means this machine's host name.");
 
-    public static final Property<SortedMap<String, SecurityProtocol>> PROTOCOL_MAP = Property.parsed(
+    public static final Property<SortedMap<String, SecurityProtocol>> PROTOCOL_MAP = ADDRESSES
+            .parsed(
                     "listener.security.protocol.map",
                     ValueType.STRING,
                     "NAME:PROTOCOL,...",
@@ -42,14 +55,15 @@ public final class ListenerProperties {
             .emptyIsUnset()
             .doc("The security protocol of each listener name.");
 
-    public static final Property<String> INTER_BROKER_LISTENER = Property.parsed(
-                    "inter.broker.listener.name", ValueType.STRING, "a listener name", ListenerProperties::name)
+    public static final Property<String> INTER_BROKER_LISTENER = ADDRESSES
+            .parsed("inter.broker.listener.name", ValueType.STRING, "a listener name", ListenerProperties::name)
             .emptyIsUnset()
             .doc(
                     "The listener at which other brokers reach this one, unless `controller.quorum.voters` gives its address."
                             + " Unset: the listener named PLAINTEXT, or else the first that is not a controller listener.");
 
-    public static final Property<SecurityProtocol> INTER_BROKER_PROTOCOL = Property.parsed(
+    public static final Property<SecurityProtocol> INTER_BROKER_PROTOCOL = ADDRESSES
+            .parsed(
                     "security.inter.broker.protocol",
                     ValueType.STRING,
                     "PLAINTEXT or SSL or SASL_PLAINTEXT or SASL_SSL",
@@ -57,7 +71,8 @@ public final class ListenerProperties {
             .emptyIsUnset()
             .doc("Chooses the inter-broker listener by its protocol instead of its name.");
 
-    public static final Property<List<String>> ADDITIONAL_LISTENERS = Property.parsed(
+    public static final Property<List<String>> ADDITIONAL_LISTENERS = ADDRESSES
+            .parsed(
                     "inter.broker.additional.listener.names",
                     ValueType.LIST,
                     "listener names",
@@ -66,33 +81,27 @@ public final class ListenerProperties {
             .doc(
                     "Further listeners that accept other brokers, while a cluster moves to another inter-broker listener.");
 
-    public static final Property<List<String>> CONTROLLER_LISTENERS = Property.parsed(
-                    "controller.listener.names", ValueType.LIST, "listener names", ListenerProperties::names)
+    public static final Property<List<String>> CONTROLLER_LISTENERS = ADDRESSES
+            .parsed("controller.listener.names", ValueType.LIST, "listener names", ListenerProperties::names)
             .emptyIsUnset()
             .doc("Listeners that accept only other brokers. `controller.quorum.voters` usually names their addresses.");
 
-    public static final Property<List<HostPort>> BOOTSTRAP_SERVERS = Property.parsed(
-                    "controller.quorum.bootstrap.servers", ValueType.LIST, "host:port,...", text -> items(text).stream()
-                            .map(HostPort::parse)
-                            .toList())
-            .emptyIsUnset()
-            .doc(
-                    "Without `controller.quorum.voters` it may name only this broker, which then forms a cluster of its own."
-                            + " With `controller.quorum.voters` it is not used.");
+    public static final Section LOGIN_LIMITS = new Section();
 
-    public static final Property<Integer> UNAUTHENTICATED_FRAME_BYTES = Property.integer("sasl.server.max.receive.size")
-            .range(1024, Integer.MAX_VALUE)
-            .byDefault("524288")
-            .perListener()
-            .doc("The largest request that a connection may send before it has authenticated, in bytes.");
-
-    public static final Property<Integer> AUTHENTICATION_TIMEOUT_MS = Property.integer(
-                    "connection.authentication.timeout.ms")
+    public static final Property<Integer> AUTHENTICATION_TIMEOUT_MS = LOGIN_LIMITS
+            .integer("connection.authentication.timeout.ms")
             .range(1, Integer.MAX_VALUE)
             .byDefault("15000")
             .perListener()
             .doc("The broker closes a connection that has not finished its TLS handshake and login after this many"
                     + " milliseconds.");
+
+    public static final Property<Integer> UNAUTHENTICATED_FRAME_BYTES = LOGIN_LIMITS
+            .integer("sasl.server.max.receive.size")
+            .range(1024, Integer.MAX_VALUE)
+            .byDefault("524288")
+            .perListener()
+            .doc("The largest request that a connection may send before it has authenticated, in bytes.");
 
     private ListenerProperties() {}
 

@@ -6,6 +6,7 @@ import io.flotilla.broker.config.read.KerberosRules;
 import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.UserPasswords;
 import io.flotilla.broker.config.read.ValueType;
 import java.net.URI;
@@ -32,14 +33,16 @@ public final class SaslProperties {
             "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler",
             "org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler");
 
-    public static final Property<List<String>> MECHANISMS = Property.someOf(
+    public static final Section SECTION = new Section();
+
+    public static final Property<List<String>> MECHANISMS = SECTION.someOf(
                     "sasl.enabled.mechanisms", PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512", OAUTHBEARER, GSSAPI)
             .byDefault("SCRAM-SHA-256,SCRAM-SHA-512")
             .perListener()
             .doc(
                     "The mechanisms that a SASL listener offers. Without a Krb5LoginModule entry, it skips GSSAPI with a warning.");
 
-    public static final Property<JaasEntry> JAAS_CONFIG = Property.parsed(
+    public static final Property<JaasEntry> JAAS_CONFIG = SECTION.parsed(
                     "sasl.jaas.config", ValueType.PASSWORD, "one JAAS entry", JaasEntry::parse)
             .emptyIsUnset()
             .perListener()
@@ -48,13 +51,13 @@ public final class SaslProperties {
                             + " such an entry, PLAIN checks passwords against the SCRAM users. GSSAPI takes `keyTab` and `principal` from a"
                             + " Krb5LoginModule. Other options have no effect.");
 
-    public static final Property<String> KERBEROS_SERVICE = Property.text("sasl.kerberos.service.name")
+    public static final Property<String> KERBEROS_SERVICE = SECTION.text("sasl.kerberos.service.name")
             .emptyIsUnset()
             .perListener()
             .doc(
                     "The first component of the brokers' Kerberos principals. The broker warns if its principal has another.");
 
-    public static final Property<KerberosRules> KERBEROS_RULES = Property.parsed(
+    public static final Property<KerberosRules> KERBEROS_RULES = SECTION.parsed(
                     "sasl.kerberos.principal.to.local.rules",
                     ValueType.LIST,
                     KerberosRules.SYNTAX,
@@ -64,17 +67,17 @@ public final class SaslProperties {
             .doc(
                     "How a Kerberos principal becomes a user name. `DEFAULT` takes the first component, in the default realm only.");
 
-    public static final Property<Map<String, Secret>> INITIAL_USERS = Property.parsed(
+    public static final Property<Map<String, Secret>> INITIAL_USERS = SECTION.parsed(
                     "sasl.scram.initial.users", ValueType.PASSWORD, "name=password,...", UserPasswords::ofProperty)
             .emptyIsUnset()
             .doc("The users that a cluster creates if it has never had any. Set it on all brokers.");
 
-    public static final Property<String> INITIAL_USERS_FILE = Property.parsed(
+    public static final Property<String> INITIAL_USERS_FILE = SECTION.parsed(
                     "sasl.scram.initial.users.file", ValueType.STRING, "a file name", Parsers::directory)
             .emptyIsUnset()
             .doc("Like `sasl.scram.initial.users`, from a file with one `name=password` a line.");
 
-    public static final Property<Long> MAX_REAUTH_MS = Property.longInteger("connections.max.reauth.ms")
+    public static final Property<Long> MAX_REAUTH_MS = SECTION.longInteger("connections.max.reauth.ms")
             .range(0, Long.MAX_VALUE)
             .acceptingFrom(Long.MIN_VALUE)
             .byDefault("0")
@@ -82,14 +85,14 @@ public final class SaslProperties {
             .doc("How long a SASL session lasts until the client must re-authenticate, in milliseconds. 0: no limit but"
                     + " the expiry of an OAuth token.");
 
-    public static final Property<Integer> FAILURE_DELAY_MS = Property.integer(
+    public static final Property<Integer> FAILURE_DELAY_MS = SECTION.integer(
                     "connection.failed.authentication.delay.ms")
             .range(0, Integer.MAX_VALUE)
             .byDefault("100")
             .perListener()
             .doc("How long the broker waits before it answers a failed login, in milliseconds.");
 
-    public static final Property<URI> JWKS_URL = Property.parsed(
+    public static final Property<URI> JWKS_URL = SECTION.parsed(
                     "sasl.oauthbearer.jwks.endpoint.url",
                     ValueType.STRING,
                     "an https, http or file URL",
@@ -98,19 +101,19 @@ public final class SaslProperties {
             .perListener()
             .doc("Where the issuer publishes its keys. OAUTHBEARER needs it.");
 
-    public static final Property<Long> JWKS_REFRESH_MS = Property.longInteger(
+    public static final Property<Long> JWKS_REFRESH_MS = SECTION.longInteger(
                     "sasl.oauthbearer.jwks.endpoint.refresh.ms")
             .range(1, Long.MAX_VALUE)
             .byDefault("3600000")
             .perListener()
             .doc("How often the broker fetches the keys, in milliseconds. It also does when no key verifies a token.");
 
-    public static final Property<String> ISSUER = Property.text("sasl.oauthbearer.expected.issuer")
+    public static final Property<String> ISSUER = SECTION.text("sasl.oauthbearer.expected.issuer")
             .emptyIsUnset()
             .perListener()
             .doc("The `iss` claim that a token must have. OAUTHBEARER needs it.");
 
-    public static final Property<List<String>> AUDIENCE = Property.parsed(
+    public static final Property<List<String>> AUDIENCE = SECTION.parsed(
                     "sasl.oauthbearer.expected.audience",
                     ValueType.LIST,
                     "a comma-separated list",
@@ -121,14 +124,14 @@ public final class SaslProperties {
             .perListener()
             .doc("A token's `aud` claim must contain one of these. OAUTHBEARER needs it.");
 
-    public static final Property<String> AUDIENCE_FALLBACK = Property.text(
+    public static final Property<String> AUDIENCE_FALLBACK = SECTION.text(
                     "sasl.oauthbearer.audience.fallback.claim.name")
             .emptyIsUnset()
             .perListener()
             .doc(
                     "The claim that counts as the audience of a token without `aud`, such as Amazon Cognito's `client_id`.");
 
-    public static final Property<List<String>> ALGORITHMS = Property.someOf(
+    public static final Property<List<String>> ALGORITHMS = SECTION.someOf(
                     "sasl.oauthbearer.allowed.algorithms",
                     "RS256",
                     "RS384",
@@ -144,37 +147,37 @@ public final class SaslProperties {
             .perListener()
             .doc("The algorithms with which a token may be signed.");
 
-    public static final Property<String> USER_PREFIX = Property.parsed(
+    public static final Property<String> USER_PREFIX = SECTION.parsed(
                     "sasl.oauthbearer.sub.claim.prefix", ValueType.STRING, "any text", Function.<String>identity())
             .perListener()
             .doc(
                     "What the broker puts before the issuer's user names, such as `sso:`, so that they [cannot collide](../operate/authentication.md#user-names) with other users.");
 
-    public static final Property<String> USER_CLAIM = Property.text("sasl.oauthbearer.sub.claim.name")
+    public static final Property<String> USER_CLAIM = SECTION.text("sasl.oauthbearer.sub.claim.name")
             .byDefault("sub")
             .perListener()
             .doc("The claim that holds the user name.");
 
-    public static final Property<String> GROUPS_CLAIM = Property.text("sasl.oauthbearer.groups.claim.name")
+    public static final Property<String> GROUPS_CLAIM = SECTION.text("sasl.oauthbearer.groups.claim.name")
             .emptyIsUnset()
             .perListener()
             .doc(
                     "The claim that holds the user's groups, which ACLs name as `Group:NAME`: a top-level name, or a JSON pointer"
                             + " such as `/realm_access/roles`. Unset: users have no groups.");
 
-    public static final Property<Boolean> GROUPS_REQUIRED = Property.bool("sasl.oauthbearer.groups.claim.required")
+    public static final Property<Boolean> GROUPS_REQUIRED = SECTION.bool("sasl.oauthbearer.groups.claim.required")
             .byDefault("false")
             .perListener()
             .doc(
                     "Refuse a token without the groups claim, whose user would escape the denials of groups. An empty list passes.");
 
-    public static final Property<Integer> CLOCK_SKEW_SECONDS = Property.integer("sasl.oauthbearer.clock.skew.seconds")
+    public static final Property<Integer> CLOCK_SKEW_SECONDS = SECTION.integer("sasl.oauthbearer.clock.skew.seconds")
             .range(0, Integer.MAX_VALUE)
             .byDefault("30")
             .perListener()
             .doc("How far the issuer's clock may differ from the broker's, in seconds.");
 
-    private static final Property<String> SERVER_HANDLER = Property.parsed(
+    static final Property<String> SERVER_HANDLER = SECTION.parsed(
                     "sasl.server.callback.handler.class",
                     ValueType.CLASS,
                     "Kafka's OAuthBearerValidatorCallbackHandler, PlainServerCallbackHandler or ScramServerCallbackHandler",
@@ -183,41 +186,22 @@ public final class SaslProperties {
             .perListener()
             .doc("Accepted so that Kafka's files work. Flotilla makes the same checks itself and loads no class.");
 
-    private static final Property<String> TOKEN_VALIDATOR = TlsProperties.builtIn(
+    static final Property<String> TOKEN_VALIDATOR = TlsProperties.builtIn(
                     "sasl.oauthbearer.jwt.validator.class",
                     ValueType.CLASS,
                     "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator",
                     "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator")
             .byDefault("org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator")
+            .in(SECTION)
             .doc(Property.NO_EFFECT + "the broker makes the same checks itself.");
 
-    public static final List<Property<?>> ALL = List.of(
-            MECHANISMS,
-            JAAS_CONFIG,
-            KERBEROS_SERVICE,
-            KERBEROS_RULES,
-            INITIAL_USERS,
-            INITIAL_USERS_FILE,
-            MAX_REAUTH_MS,
-            FAILURE_DELAY_MS,
-            JWKS_URL,
-            JWKS_REFRESH_MS,
-            ISSUER,
-            AUDIENCE,
-            AUDIENCE_FALLBACK,
-            ALGORITHMS,
-            USER_PREFIX,
-            USER_CLAIM,
-            GROUPS_CLAIM,
-            GROUPS_REQUIRED,
-            CLOCK_SKEW_SECONDS,
-            SERVER_HANDLER,
-            TOKEN_VALIDATOR,
-            withoutEffect("sasl.mechanism.inter.broker.protocol", ValueType.STRING, NO_SASL_BETWEEN_BROKERS),
-            withoutEffect("sasl.mechanism.controller.protocol", ValueType.STRING, NO_SASL_BETWEEN_BROKERS),
-            withoutEffect("sasl.login.callback.handler.class", ValueType.CLASS, NO_SASL_BETWEEN_BROKERS),
-            withoutEffect("sasl.oauthbearer.token.endpoint.url", ValueType.STRING, NO_SASL_BETWEEN_BROKERS),
-            withoutEffect("sasl.oauthbearer.scope.claim.name", ValueType.STRING, "scopes grant no rights."));
+    static {
+        withoutEffect("sasl.mechanism.inter.broker.protocol", ValueType.STRING, NO_SASL_BETWEEN_BROKERS);
+        withoutEffect("sasl.mechanism.controller.protocol", ValueType.STRING, NO_SASL_BETWEEN_BROKERS);
+        withoutEffect("sasl.login.callback.handler.class", ValueType.CLASS, NO_SASL_BETWEEN_BROKERS);
+        withoutEffect("sasl.oauthbearer.token.endpoint.url", ValueType.STRING, NO_SASL_BETWEEN_BROKERS);
+        withoutEffect("sasl.oauthbearer.scope.claim.name", ValueType.STRING, "scopes grant no rights.");
+    }
 
     private SaslProperties() {}
 
@@ -254,8 +238,8 @@ public final class SaslProperties {
         }
     }
 
-    private static Property<String> withoutEffect(String name, ValueType type, String reason) {
-        return Property.parsed(name, type, "any text", Function.<String>identity())
+    private static void withoutEffect(String name, ValueType type, String reason) {
+        SECTION.parsed(name, type, "any text", Function.<String>identity())
                 .perListener()
                 .doc(Property.NO_EFFECT + reason);
     }

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.PrincipalMappingRules;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.StraySecrets;
 import io.flotilla.broker.config.read.ValueType;
 import java.util.List;
@@ -35,15 +36,17 @@ public final class TlsProperties {
         JDK
     }
 
+    public static final Section SECTION = new Section();
+
     public static final Property<String> KEYSTORE_LOCATION = file("ssl.keystore.location")
             .doc("The file with the broker's certificate chain and private key: PEM, PKCS12, JKS or JCEKS.");
 
     public static final Property<String> KEYSTORE_TYPE = storeType("ssl.keystore.type");
 
     public static final Property<Secret> KEYSTORE_PASSWORD =
-            Property.secret("ssl.keystore.password").perListener().doc("The password of a key store that is not PEM.");
+            SECTION.secret("ssl.keystore.password").perListener().doc("The password of a key store that is not PEM.");
 
-    public static final Property<Secret> KEY_PASSWORD = Property.secret("ssl.key.password")
+    public static final Property<Secret> KEY_PASSWORD = SECTION.secret("ssl.key.password")
             .perListener()
             .doc("The password of an encrypted private key. Unset: `ssl.keystore.password`.");
 
@@ -51,9 +54,9 @@ public final class TlsProperties {
             .doc("A PEM file with the private key, if `ssl.keystore.location` holds only the certificate chain.");
 
     public static final Property<Secret> KEYSTORE_KEY =
-            Property.secret("ssl.keystore.key").perListener().doc("The private key as PEM text, instead of a file.");
+            SECTION.secret("ssl.keystore.key").perListener().doc("The private key as PEM text, instead of a file.");
 
-    public static final Property<Secret> KEYSTORE_CHAIN = Property.secret("ssl.keystore.certificate.chain")
+    public static final Property<Secret> KEYSTORE_CHAIN = SECTION.secret("ssl.keystore.certificate.chain")
             .perListener()
             .doc("The certificate chain as PEM text, the broker's own certificate first, instead of a file.");
 
@@ -63,22 +66,22 @@ public final class TlsProperties {
 
     public static final Property<String> TRUSTSTORE_TYPE = storeType("ssl.truststore.type");
 
-    public static final Property<Secret> TRUSTSTORE_PASSWORD = Property.secret("ssl.truststore.password")
+    public static final Property<Secret> TRUSTSTORE_PASSWORD = SECTION.secret("ssl.truststore.password")
             .perListener()
             .doc("The password of a trust store that is not PEM.");
 
-    public static final Property<Secret> TRUSTSTORE_CERTIFICATES = Property.secret("ssl.truststore.certificates")
+    public static final Property<Secret> TRUSTSTORE_CERTIFICATES = SECTION.secret("ssl.truststore.certificates")
             .perListener()
             .doc("The trusted authorities as PEM text, instead of a file.");
 
-    public static final Property<ClientAuth> CLIENT_AUTH = Property.parsed(
+    public static final Property<ClientAuth> CLIENT_AUTH = SECTION.parsed(
                     "ssl.client.auth", ValueType.STRING, "none or requested or required", TlsProperties::clientAuth)
             .byDefault("none")
             .perListener()
             .doc("Whether clients present a certificate. A SASL_SSL listener uses only its own"
                     + " `listener.name.NAME.ssl.client.auth`.");
 
-    public static final Property<PrincipalMappingRules> PRINCIPAL_MAPPING_RULES = Property.parsed(
+    public static final Property<PrincipalMappingRules> PRINCIPAL_MAPPING_RULES = SECTION.parsed(
                     "ssl.principal.mapping.rules",
                     ValueType.STRING,
                     "DEFAULT or RULE:pattern/replacement/ with an optional L or U, comma-separated",
@@ -90,27 +93,27 @@ public final class TlsProperties {
                     "Turns the subject of a certificate into a user name. The first rule that matches applies; DEFAULT keeps"
                             + " the whole subject.");
 
-    public static final Property<List<String>> ENABLED_PROTOCOLS = Property.parsed(
+    public static final Property<List<String>> ENABLED_PROTOCOLS = SECTION.parsed(
                     "ssl.enabled.protocols", ValueType.LIST, "TLSv1.2, TLSv1.3 or both", TlsProperties::versions)
             .emptyIsUnset()
             .byDefault("TLSv1.2,TLSv1.3")
             .perListener()
             .doc("The versions of TLS that the broker speaks. It skips older ones in this list.");
 
-    public static final Property<String> PROTOCOL = Property.parsed(
+    public static final Property<String> PROTOCOL = SECTION.parsed(
                     "ssl.protocol", ValueType.STRING, "any text", Function.<String>identity())
             .byDefault("TLSv1.3")
             .perListener()
             .doc(Property.NO_EFFECT + "ssl.enabled.protocols chooses the versions of TLS.");
 
-    public static final Property<List<String>> CIPHER_SUITES = Property.parsed(
+    public static final Property<List<String>> CIPHER_SUITES = SECTION.parsed(
                     "ssl.cipher.suites", ValueType.LIST, "standard names of cipher suites", Parsers::items)
             .emptyIsUnset()
             .perListener()
             .doc(
                     "The cipher suites that the broker accepts. Unset: AES-GCM and ChaCha20-Poly1305 with forward secrecy.");
 
-    public static final Property<Boolean> VERIFY_HOST_NAMES = Property.parsed(
+    public static final Property<Boolean> VERIFY_HOST_NAMES = SECTION.parsed(
                     "ssl.endpoint.identification.algorithm",
                     ValueType.STRING,
                     "https, or empty",
@@ -120,7 +123,7 @@ public final class TlsProperties {
             .doc(
                     "With https, the certificate of another broker must name the host at which this broker connects to it.");
 
-    public static final Property<Provider> PROVIDER = Property.parsed(
+    public static final Property<Provider> PROVIDER = SECTION.parsed(
                     "ssl.provider", ValueType.STRING, "SunJSSE or BoringSSL, or empty", TlsProperties::provider)
             .byDefault("")
             .perListener()
@@ -130,53 +133,31 @@ public final class TlsProperties {
     public static final Property<String> KEY_MANAGER = builtIn(
                     "ssl.keymanager.algorithm", ValueType.STRING, "SunX509", "PKIX", "NewSunX509")
             .byDefault("SunX509")
+            .in(SECTION)
             .doc("How the JDK chooses among several keys of a store. PKIX prefers a certificate that has not expired.");
 
-    private static final Property<String> TRUST_MANAGER = builtIn(
+    static final Property<String> TRUST_MANAGER = builtIn(
                     "ssl.trustmanager.algorithm", ValueType.STRING, "PKIX", "SunPKIX", "SunX509", "X509", "X.509")
             .byDefault("PKIX")
+            .in(SECTION)
             .doc(Property.NO_EFFECT + "the broker checks certificates with PKIX.");
 
-    private static final Property<String> ENGINE_FACTORY = builtIn(
+    static final Property<String> ENGINE_FACTORY = builtIn(
                     "ssl.engine.factory.class",
                     ValueType.CLASS,
                     "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory")
+            .in(SECTION)
             .doc(Property.NO_EFFECT + "the broker loads the same keys and stores itself.");
 
-    private static final Property<String> SECURE_RANDOM = Property.parsed(
+    static final Property<String> SECURE_RANDOM = SECTION.parsed(
                     "ssl.secure.random.implementation", ValueType.STRING, "any text", Function.<String>identity())
             .perListener()
             .doc(Property.NO_EFFECT + "TLS takes its random numbers from the operating system.");
 
-    public static final Property<Long> RELOAD_INTERVAL_MS = Property.longInteger("ssl.reload.interval.ms")
+    public static final Property<Long> RELOAD_INTERVAL_MS = SECTION.longInteger("ssl.reload.interval.ms")
             .range(10, Integer.MAX_VALUE)
             .byDefault("5000")
             .doc("How often the broker checks its certificate and key files for changes, in milliseconds.");
-
-    public static final List<Property<?>> ALL = List.of(
-            KEYSTORE_LOCATION,
-            KEYSTORE_TYPE,
-            KEYSTORE_PASSWORD,
-            KEY_PASSWORD,
-            KEY_LOCATION,
-            KEYSTORE_KEY,
-            KEYSTORE_CHAIN,
-            TRUSTSTORE_LOCATION,
-            TRUSTSTORE_TYPE,
-            TRUSTSTORE_PASSWORD,
-            TRUSTSTORE_CERTIFICATES,
-            CLIENT_AUTH,
-            PRINCIPAL_MAPPING_RULES,
-            ENABLED_PROTOCOLS,
-            PROTOCOL,
-            CIPHER_SUITES,
-            VERIFY_HOST_NAMES,
-            PROVIDER,
-            KEY_MANAGER,
-            TRUST_MANAGER,
-            ENGINE_FACTORY,
-            SECURE_RANDOM,
-            RELOAD_INTERVAL_MS);
 
     private TlsProperties() {}
 
@@ -217,7 +198,7 @@ public final class TlsProperties {
     }
 
     private static Property.Draft<String> file(String name) {
-        return Property.parsed(name, ValueType.STRING, "a file name", text -> {
+        return SECTION.parsed(name, ValueType.STRING, "a file name", text -> {
                     StraySecrets.misplacedKey(text).ifPresent(problem -> {
                         throw new IllegalArgumentException(problem);
                     });
@@ -228,7 +209,7 @@ public final class TlsProperties {
     }
 
     private static Property<String> storeType(String name) {
-        return Property.parsed(name, ValueType.STRING, "PEM or PKCS12 or JKS or JCEKS", text -> {
+        return SECTION.parsed(name, ValueType.STRING, "PEM or PKCS12 or JKS or JCEKS", text -> {
                     String type = text.toUpperCase(Locale.ROOT);
                     if (!List.of("PEM", "PKCS12", "JKS", "CASEEXACTJKS", "JCEKS")
                             .contains(type)) {

@@ -3,6 +3,7 @@ package io.flotilla.broker.config.properties;
 import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
 import java.util.List;
@@ -12,72 +13,74 @@ import org.jspecify.annotations.NullMarked;
 /** The properties of the web console. The module {@code console} reads them and checks them against the listeners. */
 @NullMarked
 public final class ConsoleProperties {
-    public static final Property<HostPort> LISTENER = Property.parsed(
+    static final Section SECTION = new Section();
+
+    public static final Property<HostPort> LISTENER = SECTION.parsed(
                     "console.listener", ValueType.STRING, "host:port", HostPort::parse)
             .emptyIsUnset()
             .doc("Where browsers reach the [web console](../operate/console.md). Unset: the console is off.");
 
-    public static final Property<Boolean> READ_ONLY = Property.bool("console.read.only")
+    public static final Property<Boolean> READ_ONLY = SECTION.bool("console.read.only")
             .byDefault("false")
             .doc("Whether the console refuses every change, whatever rights the user has.");
 
-    public static final Property<List<String>> ALLOWED_HOSTS = Property.parsed(
+    public static final Property<List<String>> ALLOWED_HOSTS = SECTION.parsed(
                     "console.allowed.hosts", ValueType.LIST, "host names", Parsers::items)
             .emptyIsUnset()
             .doc("Names under which browsers may reach the console, besides IP addresses, `localhost` and the hosts of"
                     + " `console.listener` and `advertised.listeners`.");
 
-    public static final Property<Boolean> ALLOW_UNAUTHENTICATED = Property.bool(
+    public static final Property<Boolean> ALLOW_UNAUTHENTICATED = SECTION.bool(
                     "console.allow.unauthenticated.remote.access")
             .byDefault("false")
             .doc("Whether a console without a login may listen on other addresses than loopback.");
 
-    public static final Property<String> CLIENT_LISTENER = Property.text("console.client.listener.name")
+    public static final Property<String> CLIENT_LISTENER = SECTION.text("console.client.listener.name")
             .emptyIsUnset()
             .doc(
                     "The listener through which the console reaches the cluster. Unset: one that takes passwords, if there is one.");
 
-    public static final Property<Long> SESSION_LIFETIME_MS = Property.longInteger("console.session.lifetime.ms")
+    public static final Property<Long> SESSION_LIFETIME_MS = SECTION.longInteger("console.session.lifetime.ms")
             .range(1_000, Integer.MAX_VALUE)
             .byDefault("28800000")
             .doc("How long a login to the console lasts, in milliseconds.");
 
-    public static final Property<String> EXTERNAL_URL = Property.parsed(
+    public static final Property<String> EXTERNAL_URL = SECTION.parsed(
                     "console.external.url", ValueType.STRING, "a URL without a path", ConsoleProperties::origin)
             .emptyIsUnset()
             .doc("Where browsers see the console behind a proxy, such as `https://console.example.com`.");
 
-    public static final Property<Boolean> CERTIFICATE_LOGIN = Property.bool("console.certificate.login")
+    public static final Property<Boolean> CERTIFICATE_LOGIN = SECTION.bool("console.certificate.login")
             .byDefault("false")
             .doc("Whether users log in with [client certificates](../operate/console.md#client-certificates).");
 
-    public static final Property<String> OIDC_CLIENT_ID = Property.text("console.oidc.client.id")
+    public static final Property<String> OIDC_CLIENT_ID = SECTION.text("console.oidc.client.id")
             .emptyIsUnset()
             .doc(
                     "The console's client id for [single sign-on](../operate/console.md#single-sign-on). Unset: that is off.");
 
     public static final Property<Secret> OIDC_CLIENT_SECRET =
-            Property.secret("console.oidc.client.secret").doc("That client's secret. Unset: a public client.");
+            SECTION.secret("console.oidc.client.secret").doc("That client's secret. Unset: a public client.");
 
-    public static final Property<String> OIDC_ISSUER = Property.text("console.oidc.issuer.url")
+    public static final Property<String> OIDC_ISSUER = SECTION.text("console.oidc.issuer.url")
             .emptyIsUnset()
             .doc("The issuer at which users log in. Unset: the listener's `sasl.oauthbearer.expected.issuer`.");
 
-    public static final Property<List<String>> OIDC_SCOPES = Property.parsed(
+    public static final Property<List<String>> OIDC_SCOPES = SECTION.parsed(
                     "console.oidc.scopes", ValueType.LIST, "a comma-separated list", Parsers::items)
             .emptyIsUnset()
             .doc("Scopes to ask for besides `openid`, such as `offline_access`.");
 
-    public static final Property<String> OIDC_AUDIENCE = Property.text("console.oidc.audience")
+    public static final Property<String> OIDC_AUDIENCE = SECTION.text("console.oidc.audience")
             .emptyIsUnset()
             .doc("The parameter `audience` of a login, for issuers that need it.");
 
-    public static final Property<Boolean> OIDC_USE_ID_TOKEN = Property.bool("console.oidc.use.id.token")
+    public static final Property<Boolean> OIDC_USE_ID_TOKEN = SECTION.bool("console.oidc.use.id.token")
             .byDefault("false")
             .doc(
                     "Whether the console presents the ID token to brokers, for issuers that alone can verify their access tokens.");
 
-    public static final Property<String> REGISTRY_URL = Property.parsed(
+    public static final Property<String> REGISTRY_URL = SECTION.parsed(
                     "console.schema.registry.url",
                     ValueType.STRING,
                     "URLs without credentials",
@@ -87,35 +90,15 @@ public final class ConsoleProperties {
                     "An [outside schema registry](../develop/schemas.md#outside-registries) for the console. Unset: the broker's own, if it is on.");
 
     public static final Property<Secret> REGISTRY_USER_INFO =
-            Property.secret("console.schema.registry.basic.auth.user.info").doc("`USER:PASSWORD` for that registry.");
+            SECTION.secret("console.schema.registry.basic.auth.user.info").doc("`USER:PASSWORD` for that registry.");
 
-    public static final Property<Secret> REGISTRY_TOKEN = Property.secret("console.schema.registry.bearer.auth.token")
+    public static final Property<Secret> REGISTRY_TOKEN = SECTION.secret("console.schema.registry.bearer.auth.token")
             .doc("A token for that registry, instead of a password.");
 
-    public static final Property<String> REGISTRY_TRUSTSTORE = Property.text(
+    public static final Property<String> REGISTRY_TRUSTSTORE = SECTION.text(
                     "console.schema.registry.ssl.truststore.location")
             .emptyIsUnset()
             .doc("A PEM file with the authorities of that registry's certificate. Unset: the JDK's.");
-
-    static final List<Property<?>> ALL = List.of(
-            LISTENER,
-            READ_ONLY,
-            ALLOWED_HOSTS,
-            ALLOW_UNAUTHENTICATED,
-            CLIENT_LISTENER,
-            SESSION_LIFETIME_MS,
-            EXTERNAL_URL,
-            CERTIFICATE_LOGIN,
-            OIDC_CLIENT_ID,
-            OIDC_CLIENT_SECRET,
-            OIDC_ISSUER,
-            OIDC_SCOPES,
-            OIDC_AUDIENCE,
-            OIDC_USE_ID_TOKEN,
-            REGISTRY_URL,
-            REGISTRY_USER_INFO,
-            REGISTRY_TOKEN,
-            REGISTRY_TRUSTSTORE);
 
     private ConsoleProperties() {}
 

@@ -1,7 +1,9 @@
 package io.flotilla.broker.config.properties;
 
+import io.flotilla.broker.config.read.KafkaSettings;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.wire.format.FormatGate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +27,12 @@ public final class GroupKeys {
     public static final int MAX_BACKOFF_MS = 15 * 60_000;
 
     private static final int MAX_DELAY_MS = 7 * 24 * 3_600_000;
+
+    /** Each declaration below adds itself to one of these two maps. They never change once the class is initialized. */
+    private static final SortedMap<String, GroupKey<?>> BY_NAME = new TreeMap<>();
+
+    /** DescribeConfigs does not list these, so tools that reconcile or copy settings leave a pause alone. */
+    static final SortedMap<String, GroupKey<?>> INTERNAL = new TreeMap<>();
 
     /** The keys that consumer, share and streams groups have in common. */
     public record Timing(
@@ -70,6 +78,7 @@ public final class GroupKeys {
             Property.integer("share.redelivery.backoff.ms")
                     .range(0, MAX_BACKOFF_MS)
                     .byDefault("0")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_5)
                     .doc(
                             "How long a record waits after its first release or expired lock, in milliseconds. Each further wait doubles."));
 
@@ -77,11 +86,13 @@ public final class GroupKeys {
                     "share.redelivery.backoff.max.ms")
             .range(0, MAX_BACKOFF_MS)
             .byDefault(Integer.toString(MAX_BACKOFF_MS))
+            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .doc("The longest wait before a redelivery, in milliseconds. At least `share.redelivery.backoff.ms`."));
 
     public static final GroupKey<Integer> SHARE_DELAY_MS = plain(Property.integer("share.delivery.delay.ms")
             .range(0, MAX_DELAY_MS)
             .byDefault("0")
+            .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .doc("How old a batch must be before a share group first delivers it, in milliseconds."));
 
     public static final GroupKey<String> DEAD_LETTER_TOPIC = plain(Property.parsed(
@@ -101,95 +112,61 @@ public final class GroupKeys {
 
     public static final GroupKey<Integer> STREAMS_WARMUPS = warmups();
 
-    public static final GroupKey<Long> STREAMS_RECOVERY_LAG =
-            withFallback("streams.acceptable.recovery.lag", name -> Property.longInteger(name)
-                    .range(0, Long.MAX_VALUE)
-                    .byDefault("10000")
-                    .doc("How many offsets of its changelogs a warm-up task may lack when it becomes active."));
+    public static final GroupKey<Long> STREAMS_RECOVERY_LAG = withFallback(
+            "streams.acceptable.recovery.lag",
+            FormatGate.SETTINGS_OF_FORMAT_4,
+            name -> Property.longInteger(name).range(0, Long.MAX_VALUE).byDefault("10000"),
+            "How many offsets of its changelogs a warm-up task may lack when it becomes active.");
 
     public static final GroupKey<Integer> STREAMS_OFFSET_INTERVAL_MS = offsetInterval();
 
-    public static final GroupKey<List<String>> STREAMS_RACK_TAGS =
-            withFallback("streams.rack.aware.assignment.tags", name -> Property.parsed(
-                            name, ValueType.LIST, TAGS_ALLOWED, GroupKeys::tags)
-                    .byDefault("")
-                    .doc("The client tags, such as `zone`, whose values should differ between the copies of a task."));
+    public static final GroupKey<List<String>> STREAMS_RACK_TAGS = withFallback(
+            "streams.rack.aware.assignment.tags",
+            FormatGate.SETTINGS_OF_FORMAT_4,
+            name -> Property.parsed(name, ValueType.LIST, TAGS_ALLOWED, GroupKeys::tags)
+                    .byDefault(""),
+            "The client tags, such as `zone`, whose values should differ between the copies of a task.");
 
     /** The name of the only assignor of streams groups. */
     public static final String STICKY = "sticky";
 
     public static final GroupKey<String> STREAMS_ASSIGNOR = plain(Property.oneOf("streams.assignor.name", STICKY)
             .byDefault(STICKY)
+            .since(FormatGate.SETTINGS_OF_FORMAT_4)
             .doc("The assignor of a streams group. Flotilla has one, and loads no others."));
 
-    /** The keys that brokers below format version 4 do not know. */
-    public static final List<GroupKey<?>> OF_FORMAT_4 = List.of(
-            STREAMS_WARMUPS, STREAMS_RECOVERY_LAG, STREAMS_OFFSET_INTERVAL_MS, STREAMS_RACK_TAGS, STREAMS_ASSIGNOR);
+    public static final GroupKey<Boolean> PAUSED = internal(Property.bool("paused")
+            .byDefault("false")
+            .since(FormatGate.SETTINGS_OF_FORMAT_6)
+            .guardsData()
+            .doc("Whether the group's members get no records."));
 
-    private static final List<GroupKey<?>> KEYS = Stream.<GroupKey<?>>concat(
-                    TIMINGS.stream()
-                            .flatMap(timing -> Stream.of(
-                                    timing.sessionTimeoutMs, timing.heartbeatIntervalMs, timing.assignmentIntervalMs)),
-                    Stream.of(
-                            SHARE_LOCK_DURATION_MS,
-                            SHARE_DELIVERY_LIMIT,
-                            SHARE_MAX_LOCKS,
-                            SHARE_START,
-                            SHARE_ISOLATION,
-                            SHARE_RENEW,
-                            SHARE_BACKOFF_MS,
-                            SHARE_MAX_BACKOFF_MS,
-                            SHARE_DELAY_MS,
-                            DEAD_LETTER_TOPIC,
-                            DEAD_LETTER_COPY,
-                            STREAMS_STANDBYS,
-                            STREAMS_INITIAL_DELAY_MS,
-                            STREAMS_WARMUPS,
-                            STREAMS_RECOVERY_LAG,
-                            STREAMS_OFFSET_INTERVAL_MS,
-                            STREAMS_RACK_TAGS,
-                            STREAMS_ASSIGNOR))
-            .toList();
-
-    /** Follows the type of group in the name of a key that is internal in Kafka: it can be set, but DescribeConfigs does not list it. */
-    public static final String ASSIGNOR_OFFLOAD = ".assignor.offload.enable";
-
-    public static final GroupKey<Boolean> PAUSED =
-            plain(Property.bool("paused").byDefault("false").doc("Whether the group's members get no records."));
-    public static final GroupKey<Long> PAUSED_UNTIL_MS = plain(Property.longInteger("paused.until.ms")
+    public static final GroupKey<Long> PAUSED_UNTIL_MS = internal(Property.longInteger("paused.until.ms")
             .range(0, Long.MAX_VALUE)
             .byDefault("0")
+            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .doc("Pauses the group until this time, in milliseconds since the epoch."));
 
-    /** DescribeConfigs does not list these, so tools that reconcile or copy settings leave a pause alone. */
-    private static final List<GroupKey<?>> INTERNAL = Stream.<GroupKey<?>>concat(
-                    Stream.of(PAUSED, PAUSED_UNTIL_MS),
-                    Stream.of("consumer", "share", "streams")
-                            .map(
-                                    type -> plain(
-                                            Property.bool(type + ASSIGNOR_OFFLOAD)
-                                                    .byDefault("true")
-                                                    .doc(
-                                                            "Accepted, without effect: large groups are always assigned in the background."))))
-            .toList();
-
-    private static final SortedMap<String, GroupKey<?>> BY_NAME = byName();
+    static {
+        // Internal in Kafka too.
+        for (String type : List.of("consumer", "share", "streams")) {
+            internal(Property.bool(type + KafkaSettings.ASSIGNOR_OFFLOAD)
+                    .byDefault("true")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_4)
+                    .doc(Property.NO_EFFECT + "large groups are always assigned in the background."));
+        }
+    }
 
     private GroupKeys() {}
 
     /** Returns all keys by name. */
     public static SortedMap<String, GroupKey<?>> all() {
-        return BY_NAME;
+        return Collections.unmodifiableSortedMap(BY_NAME);
     }
 
     /** Returns the key that a user may set under this name, or null. */
     public static @Nullable GroupKey<?> find(String name) {
-        for (GroupKey<?> key : INTERNAL) {
-            if (key.name().equals(name)) {
-                return key;
-            }
-        }
-        return BY_NAME.get(name);
+        return BY_NAME.getOrDefault(name, INTERNAL.get(name));
     }
 
     /** Returns the broker properties that the keys refer to. */
@@ -198,12 +175,6 @@ public final class GroupKeys {
                 .flatMap(key -> Stream.<Property<?>>of(key.fallback(), key.min(), key.max()))
                 .filter(Objects::nonNull)
                 .toList();
-    }
-
-    private static SortedMap<String, GroupKey<?>> byName() {
-        SortedMap<String, GroupKey<?>> byName = new TreeMap<>();
-        KEYS.forEach(key -> byName.put(key.name(), key));
-        return Collections.unmodifiableSortedMap(byName);
     }
 
     /** The defaults of a key and its two bounds, between the lowest and highest values that any of the three may have. */
@@ -236,7 +207,7 @@ public final class GroupKeys {
         if (name.endsWith(".assignment.interval.ms")) {
             fallback.changeable();
         }
-        return new GroupKey<>(
+        return listed(
                 values.draft(name, values.usual).doc(doc),
                 fallback.doc(doc),
                 values.draft("group." + name.replaceFirst("\\.", ".min."), values.min)
@@ -248,35 +219,37 @@ public final class GroupKeys {
     private static GroupKey<Integer> standbys() {
         String name = "streams.num.standby.replicas";
         String doc = "Standby copies of each stateful task of a streams group.";
-        return new GroupKey<>(
-                count(name, 0, doc),
-                count("group." + name, 0, doc),
+        return listed(
+                count(name, 0).doc(doc),
+                count("group." + name, 0).doc(doc),
                 null,
-                count("group.streams.max.standby.replicas", 2, "Highest `" + name + "` that a group may set."));
+                count("group.streams.max.standby.replicas", 2).doc("Highest `" + name + "` that a group may set."));
     }
 
     private static GroupKey<Integer> initialDelay() {
         String name = "streams.initial.rebalance.delay.ms";
         String doc = "How long an empty streams group waits for more members before it assigns tasks, in milliseconds.";
-        return new GroupKey<>(count(name, 3000, doc), count("group." + name, 3000, doc), null, null);
+        return listed(count(name, 3000).doc(doc), count("group." + name, 3000).doc(doc), null, null);
     }
 
     private static GroupKey<Integer> warmups() {
         String name = "streams.num.warmup.replicas";
         String doc = "Tasks of a streams group that may warm up at a time. At 0, tasks move without a warm-up.";
-        return new GroupKey<>(
-                count(name, 2, doc),
-                count("group." + name, 2, doc),
+        return listed(
+                count(name, 2).since(FormatGate.SETTINGS_OF_FORMAT_4).doc(doc),
+                count("group." + name, 2).doc(doc),
                 null,
-                count("group.streams.max.warmup.replicas", 20, "Highest `" + name + "` that a group may set."));
+                count("group.streams.max.warmup.replicas", 20).doc("Highest `" + name + "` that a group may set."));
     }
 
     private static GroupKey<Integer> offsetInterval() {
         String name = "streams.task.offset.interval.ms";
         String doc = "How often the members of a streams group report how much state they have, in milliseconds.";
         Values values = new Values(1, 15_000, 60_000, INT_MAX, INT_MAX);
-        return new GroupKey<>(
-                values.draft(name, values.usual).doc(doc),
+        return listed(
+                values.draft(name, values.usual)
+                        .since(FormatGate.SETTINGS_OF_FORMAT_4)
+                        .doc(doc),
                 values.draft("group." + name, values.usual).doc(doc),
                 values.draft("group.streams.min.task.offset.interval.ms", values.min)
                         .doc("Lowest `" + name + "` that a group may set."),
@@ -293,18 +266,36 @@ public final class GroupKeys {
         return tags;
     }
 
-    private static <T> GroupKey<T> withFallback(String name, Function<String, Property<T>> named) {
-        return new GroupKey<>(named.apply(name), named.apply("group." + name), null, null);
+    private static <T> GroupKey<T> withFallback(
+            String name, FormatGate gate, Function<String, Property.Draft<T>> named, String doc) {
+        return listed(
+                named.apply(name).since(gate).doc(doc),
+                named.apply("group." + name).doc(doc),
+                null,
+                null);
     }
 
-    private static Property<Integer> count(String name, int byDefault, String doc) {
-        return Property.integer(name)
-                .range(0, INT_MAX)
-                .byDefault(Integer.toString(byDefault))
-                .doc(doc);
+    private static Property.Draft<Integer> count(String name, int byDefault) {
+        return Property.integer(name).range(0, INT_MAX).byDefault(Integer.toString(byDefault));
     }
 
     private static <T> GroupKey<T> plain(Property<T> property) {
-        return new GroupKey<>(property, null, null, null);
+        return listed(property, null, null, null);
+    }
+
+    private static <T> GroupKey<T> listed(
+            Property<T> property,
+            @Nullable Property<T> fallback,
+            @Nullable Property<Integer> min,
+            @Nullable Property<Integer> max) {
+        GroupKey<T> key = new GroupKey<>(property, fallback, min, max);
+        BY_NAME.put(key.name(), key);
+        return key;
+    }
+
+    private static <T> GroupKey<T> internal(Property<T> property) {
+        GroupKey<T> key = new GroupKey<>(property, null, null, null);
+        INTERNAL.put(key.name(), key);
+        return key;
     }
 }

@@ -4,8 +4,8 @@ import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.config.read.JaasEntry;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.config.read.Section;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -18,18 +18,21 @@ public final class LinkOAuthProperties {
     private static final String CLASS_NAME =
             "Only Kafka's own classes for client credentials and token files. Flotilla loads no classes.";
 
-    static final List<Property<?>> ALL = List.of(
-            text(
-                    "sasl.oauthbearer.token.endpoint.url",
-                    "The issuer's token endpoint, or a `file:` URL of a token, which each login rereads."),
-            text("sasl.oauthbearer.client.credentials.client.id", "The link's client id at the issuer."),
-            Property.secret("sasl.oauthbearer.client.credentials.client.secret")
-                    .emptyIsUnset()
-                    .doc("That client's secret."),
-            text("sasl.oauthbearer.scope", "The scope that the link requests."),
-            text("sasl.oauthbearer.header.urlencode", "`true` URL-encodes the client's id and secret."),
-            text("sasl.login.callback.handler.class", CLASS_NAME),
-            text("sasl.oauthbearer.jwt.retriever.class", CLASS_NAME));
+    static final Section SECTION = new Section();
+
+    static {
+        text(
+                "sasl.oauthbearer.token.endpoint.url",
+                "The issuer's token endpoint, or a `file:` URL of a token, which each login rereads.");
+        text("sasl.oauthbearer.client.credentials.client.id", "The link's client id at the issuer.");
+        SECTION.secret("sasl.oauthbearer.client.credentials.client.secret")
+                .emptyIsUnset()
+                .doc("That client's secret.");
+        text("sasl.oauthbearer.scope", "The scope that the link requests.");
+        text("sasl.oauthbearer.header.urlencode", "`true` URL-encodes the client's id and secret.");
+        text("sasl.login.callback.handler.class", CLASS_NAME);
+        text("sasl.oauthbearer.jwt.retriever.class", CLASS_NAME);
+    }
 
     private static final Optional<LinkTokenProvider> PROVIDER = ServiceLoader.load(
                     LinkTokenProvider.class, LinkTokenProvider.class.getClassLoader())
@@ -39,13 +42,13 @@ public final class LinkOAuthProperties {
 
     /** Whether a client's property matters only with OAUTHBEARER. */
     public static boolean contains(String name) {
-        return ALL.stream().map(Property::name).anyMatch(name::equals);
+        return SECTION.names().contains(name);
     }
 
     /** Returns a link's tokens, as {@link LinkTokenProvider#tokens} does. */
     public static Supplier<String> tokens(ListenerSettings link) {
         Map<String, String> values = new HashMap<>();
-        for (Property<?> property : ALL) {
+        for (Property<?> property : SECTION.properties()) {
             Object value = link.get(property);
             if (value != null) {
                 values.put(property.name(), value instanceof Secret secret ? secret.reveal() : value.toString());
@@ -57,7 +60,7 @@ public final class LinkOAuthProperties {
                 .tokens(values, jaas == null ? Map.of() : jaas.revealOptions());
     }
 
-    private static Property<String> text(String name, String doc) {
-        return Property.text(name).emptyIsUnset().doc(doc);
+    private static void text(String name, String doc) {
+        SECTION.text(name).emptyIsUnset().doc(doc);
     }
 }

@@ -1,8 +1,8 @@
 package io.flotilla.broker.config.properties;
 
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** The properties of the broker's own log, which {@code flotilla start} applies to its process. */
@@ -12,26 +12,26 @@ public final class LoggingProperties {
 
     private static final String PATHS = "a path without percent signs and parentheses";
 
-    public static final Property<String> FORMAT = Property.oneOf("logging.format", "text", JSON)
+    static final Section SECTION = new Section();
+
+    public static final Property<String> FORMAT = SECTION.oneOf("logging.format", "text", JSON)
             .byDefault("text")
             .doc("The format of the broker's own log: lines for people, or one JSON object per line.");
 
-    public static final Property<String> FILE = Property.parsed(
+    public static final Property<String> FILE = SECTION.parsed(
                     "logging.file", ValueType.STRING, PATHS, LoggingProperties::checkPath)
             .emptyIsUnset()
             .doc("The file for the broker's own log. Unset: standard error.");
 
-    public static final Property<Long> FILE_MAX_BYTES = Property.longInteger("logging.file.max.bytes")
+    public static final Property<Long> FILE_MAX_BYTES = SECTION.longInteger("logging.file.max.bytes")
             .range(1024, Long.MAX_VALUE)
             .byDefault("67108864")
             .doc("The size at which `logging.file` rotates, in bytes.");
 
-    public static final Property<Integer> FILE_BACKUPS = Property.integer("logging.file.backups")
+    public static final Property<Integer> FILE_BACKUPS = SECTION.integer("logging.file.backups")
             .range(1, 20)
             .byDefault("9")
             .doc("Rotated log files to keep. The newest ends in `.1`.");
-
-    static final List<Property<?>> ALL = List.of(FORMAT, FILE, FILE_MAX_BYTES, FILE_BACKUPS);
 
     private LoggingProperties() {}
 

@@ -3,10 +3,10 @@ package io.flotilla.broker.config.properties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.ConfigSource;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.Pool;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,17 +15,20 @@ import org.jspecify.annotations.NullMarked;
 public final class MemoryProperties {
     private static final Map<Pool, Property<Long>> BY_POOL = new EnumMap<>(Pool.class);
 
-    static final List<Property<?>> ALL = List.of(
-            limit(Pool.PRODUCERS, "Heap for the state of idempotent producers"),
-            limit(Pool.FETCHES, "Heap for fetches that wait for records"),
-            limit(Pool.FETCH_SESSIONS, "Heap for fetch sessions"),
-            limit(Pool.SHARE_SESSIONS, "Heap for share sessions and share partitions"),
-            limit(Pool.PARTIAL_REQUESTS, "Direct memory for partly received requests"),
-            limit(Pool.LARGE_REQUESTS, "Direct memory for requests with over 10,000 list elements"),
-            limit(Pool.LOGINS, "Direct memory for connections that have not authenticated"),
-            limit(Pool.RESPONSES, "Direct memory for responses that clients have not read"),
-            limit(Pool.MIRRORS, "Direct memory for records that mirror links fetch and have not committed"),
-            limit(Pool.REPLICATION, "Direct memory for entries that followers have not written"));
+    static final Section SECTION = new Section();
+
+    static {
+        limit(Pool.PRODUCERS, "Heap for the state of idempotent producers");
+        limit(Pool.FETCHES, "Heap for fetches that wait for records");
+        limit(Pool.FETCH_SESSIONS, "Heap for fetch sessions");
+        limit(Pool.SHARE_SESSIONS, "Heap for share sessions and share partitions");
+        limit(Pool.PARTIAL_REQUESTS, "Direct memory for partly received requests");
+        limit(Pool.LARGE_REQUESTS, "Direct memory for requests with over 10,000 list elements");
+        limit(Pool.LOGINS, "Direct memory for connections that have not authenticated");
+        limit(Pool.RESPONSES, "Direct memory for responses that clients have not read");
+        limit(Pool.MIRRORS, "Direct memory for records that mirror links fetch and have not committed");
+        limit(Pool.REPLICATION, "Direct memory for entries that followers have not written");
+    }
 
     private MemoryProperties() {}
 
@@ -47,12 +50,11 @@ public final class MemoryProperties {
                         && !nearest.value().equals("-1"));
     }
 
-    private static Property<Long> limit(Pool pool, String purpose) {
-        Property<Long> property = Property.longInteger("memory." + pool.label().replace('_', '.') + ".max.bytes")
+    private static void limit(Pool pool, String purpose) {
+        Property<Long> property = SECTION.longInteger("memory." + pool.label().replace('_', '.') + ".max.bytes")
                 .range(1 << 20, Long.MAX_VALUE)
                 .changeable()
                 .doc(purpose + ", in bytes. Unset: the memory plan decides.");
         BY_POOL.put(pool, property);
-        return property;
     }
 }

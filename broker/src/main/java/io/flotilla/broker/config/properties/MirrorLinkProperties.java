@@ -8,6 +8,7 @@ import io.flotilla.broker.config.read.ConfigDraft;
 import io.flotilla.broker.config.read.JaasEntry;
 import io.flotilla.broker.config.read.Parsers;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.handshake.SaslLogin;
@@ -39,30 +40,34 @@ public final class MirrorLinkProperties {
                     + "|max\\.(poll\\.records|request\\.size|in\\.flight\\.requests\\.per\\.connection)|metadata\\.recovery\\.strategy"
                     + "|[a-z.]+\\.(ms|bytes)");
 
-    public static final Property<Long> SYNC_INTERVAL_MS = Property.longInteger("mirror.sync.interval.ms")
+    static final Section SECTION = new Section();
+
+    public static final Property<Long> SYNC_INTERVAL_MS = SECTION.longInteger("mirror.sync.interval.ms")
             .range(10, 3_600_000)
             .byDefault("5000")
             .doc(
                     "How often the metadata leader reads the topics, settings, group offsets and ACLs of each link's source, in"
                             + " milliseconds.");
 
-    public static final Property<Long> PROMOTION_QUIET_MS = Property.longInteger("mirror.promotion.quiet.ms")
+    public static final Property<Long> PROMOTION_QUIET_MS = SECTION.longInteger("mirror.promotion.quiet.ms")
             .range(0, 3_600_000)
             .byDefault("5000")
             .doc(
                     "How long the source's topic must have received no record before a promotion opens its mirror, in milliseconds.");
 
-    public static final Property<List<HostPort>> BOOTSTRAP_SERVERS = Property.parsed(
+    private static final Section LINK = new Section();
+
+    public static final Property<List<HostPort>> BOOTSTRAP_SERVERS = LINK.parsed(
                     "bootstrap.servers", ValueType.LIST, "host:port, comma-separated", MirrorLinkProperties::addresses)
             .doc("Brokers of the source cluster. Set a link's properties on every broker.");
 
-    public static final Property<String> CLIENT_CONFIG = Property.text("client.config")
+    public static final Property<String> CLIENT_CONFIG = LINK.text("client.config")
             .emptyIsUnset()
             .doc(
                     "The path of a Java client's properties file for the source. It supplies the link's properties that are not set here."
                             + " The broker reads it when it starts.");
 
-    public static final Property<SecurityProtocol> SECURITY_PROTOCOL = Property.parsed(
+    public static final Property<SecurityProtocol> SECURITY_PROTOCOL = LINK.parsed(
                     "security.protocol",
                     ValueType.STRING,
                     "PLAINTEXT or SSL or SASL_PLAINTEXT or SASL_SSL",
@@ -72,7 +77,7 @@ public final class MirrorLinkProperties {
                     "The protocol of the source's listener. With TLS, a link takes a client's `ssl.*` properties under its prefix, and"
                             + " none of the broker's own. Each new connection rereads their files.");
 
-    public static final Property<String> SASL_MECHANISM = Property.oneOf(
+    public static final Property<String> SASL_MECHANISM = LINK.oneOf(
                     "sasl.mechanism",
                     "PLAIN",
                     "SCRAM-SHA-256",
@@ -81,7 +86,7 @@ public final class MirrorLinkProperties {
                     SaslLogin.BEARER)
             .doc("How the link logs in to the source.");
 
-    public static final Property<JaasEntry> JAAS_CONFIG = Property.parsed(
+    public static final Property<JaasEntry> JAAS_CONFIG = LINK.parsed(
                     "sasl.jaas.config",
                     ValueType.PASSWORD,
                     "a PlainLoginModule, ScramLoginModule, OAuthBearerLoginModule or Krb5LoginModule entry",
@@ -90,24 +95,14 @@ public final class MirrorLinkProperties {
             .doc(
                     "The `username` and `password` at the source, the `keyTab` and `principal`, or the `ssl.*` options for an OAuth issuer, written as for a Kafka client.");
 
-    public static final Property<String> KERBEROS_SERVICE = Property.text("sasl.kerberos.service.name")
+    public static final Property<String> KERBEROS_SERVICE = LINK.text("sasl.kerberos.service.name")
             .emptyIsUnset()
             .doc(
                     "The first component of the source's Kerberos principals. Unset: the entry's `serviceName`, or `kafka`.");
 
-    static final List<Property<?>> ALL = List.of(SYNC_INTERVAL_MS, PROMOTION_QUIET_MS);
-
     /** The properties of one link, apart from those of TLS. */
-    public static final List<Property<?>> OF_A_LINK = Stream.concat(
-                    Stream.<Property<?>>of(
-                            BOOTSTRAP_SERVERS,
-                            CLIENT_CONFIG,
-                            SECURITY_PROTOCOL,
-                            SASL_MECHANISM,
-                            JAAS_CONFIG,
-                            KERBEROS_SERVICE),
-                    Stream.concat(LinkOAuthProperties.ALL.stream(), ClientProperties.ALL.stream()))
-            .toList();
+    public static final List<Property<?>> OF_A_LINK =
+            Section.join(LINK, LinkOAuthProperties.SECTION, ClientProperties.SECTION);
 
     private MirrorLinkProperties() {}
 
@@ -124,7 +119,8 @@ public final class MirrorLinkProperties {
         }
         String rest = parts.group(2);
         for (Property<?> property : Stream.concat(
-                        OF_A_LINK.stream(), TlsProperties.ALL.stream().filter(Property::perListener))
+                        OF_A_LINK.stream(),
+                        TlsProperties.SECTION.properties().stream().filter(Property::perListener))
                 .toList()) {
             if (property.name().equals(rest)) {
                 return property.prefixed(name);
@@ -140,8 +136,7 @@ public final class MirrorLinkProperties {
     /** Whether a property only tunes a link. Release 0.3.0 took any text for those, so an invalid value must not stop a broker. */
     public static boolean isTuning(String name) {
         Matcher parts = PREFIXED.matcher(name);
-        return parts.matches()
-                && ClientProperties.ALL.stream().map(Property::name).anyMatch(parts.group(2)::equals);
+        return parts.matches() && ClientProperties.SECTION.names().contains(parts.group(2));
     }
 
     /** Returns the end of the message about an unknown property of a link; null if the name belongs to no link. */

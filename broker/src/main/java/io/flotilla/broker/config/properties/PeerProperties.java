@@ -7,6 +7,7 @@ import io.flotilla.broker.config.listeners.TlsProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Secret;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +22,8 @@ public final class PeerProperties {
     private static final int MIN_SECRET_LENGTH = 16;
     private static final String OPTIONAL = "optional";
 
+    static final Section SECTION = new Section();
+
     public static final Property<Secret> SECRET = secret("inter.broker.secret")
             .doc(
                     "A secret that all brokers of the cluster share, such as the output of `openssl rand -base64 32`. They prove"
@@ -29,7 +32,7 @@ public final class PeerProperties {
     public static final Property<Secret> ALTERNATE_SECRET = secret("inter.broker.secret.alternate")
             .doc("A second secret that this broker accepts from others, while the secret is being changed.");
 
-    public static final Property<List<X500Principal>> SUBJECTS = Property.parsed(
+    public static final Property<List<X500Principal>> SUBJECTS = SECTION.parsed(
                     "inter.broker.subjects",
                     ValueType.STRING,
                     "distinguished names, separated by semicolons",
@@ -39,13 +42,11 @@ public final class PeerProperties {
                     "The subjects of the brokers' certificates, such as `CN=broker,O=Example`. No other certificate passes as a"
                             + " broker's, whoever signed it.");
 
-    public static final Property<String> AUTHENTICATION = Property.oneOf(
+    public static final Property<String> AUTHENTICATION = SECTION.oneOf(
                     "inter.broker.authentication", "required", OPTIONAL)
             .byDefault("required")
             .doc("With optional, this broker also links to brokers that have no secret yet. Only for the first step of"
                     + " securing a running cluster.");
-
-    static final List<Property<?>> ALL = List.of(SECRET, ALTERNATE_SECRET, SUBJECTS, AUTHENTICATION);
 
     private PeerProperties() {}
 
@@ -105,7 +106,7 @@ public final class PeerProperties {
     }
 
     private static Property.Draft<Secret> secret(String name) {
-        return Property.parsed(name, ValueType.PASSWORD, MIN_SECRET_LENGTH + " characters or more", text -> {
+        return SECTION.parsed(name, ValueType.PASSWORD, MIN_SECRET_LENGTH + " characters or more", text -> {
                     if (text.length() < MIN_SECRET_LENGTH) {
                         throw new IllegalArgumentException("must have " + MIN_SECRET_LENGTH
                                 + " characters or more; create one with: openssl rand -base64 32");

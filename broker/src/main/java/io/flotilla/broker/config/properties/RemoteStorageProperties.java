@@ -2,12 +2,12 @@ package io.flotilla.broker.config.properties;
 
 import io.flotilla.broker.config.iceberg.IcebergProperties;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.log.remote.store.S3Provider.Encryption;
 import io.flotilla.log.remote.store.StoreUrl;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,24 +16,26 @@ import org.jspecify.annotations.NullMarked;
 public final class RemoteStorageProperties {
     private static final String ENCRYPTIONS = "bucket-default or sse-s3 or sse-kms";
 
-    public static final Property<Boolean> ENABLE = Property.bool("remote.log.storage.system.enable")
+    static final Section SECTION = new Section();
+
+    public static final Property<Boolean> ENABLE = SECTION.bool("remote.log.storage.system.enable")
             .byDefault("false")
             .doc("Whether topics may keep their older records in an object store. Needs `remote.storage.url`.");
 
-    public static final Property<StoreUrl> URL = Property.parsed(
+    public static final Property<StoreUrl> URL = SECTION.parsed(
                     "remote.storage.url", ValueType.STRING, StoreUrl.FORMS, StoreUrl::parse)
             .emptyIsUnset()
             .doc("The object store, the same on every broker. The bucket or directory must exist, and all brokers must"
                     + " see the same directory. S3 credentials come from where AWS's SDK looks, such as"
                     + " `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.");
 
-    public static final Property<StoreUrl> RESTORE_URL = Property.parsed(
+    public static final Property<StoreUrl> RESTORE_URL = SECTION.parsed(
                     "remote.storage.restore.url", ValueType.STRING, StoreUrl.FORMS, StoreUrl::parse)
             .emptyIsUnset()
             .doc("Another cluster's store to restore from, as in a rehearsal. Brokers only read it, with the same S3"
                     + " settings and credentials. Keep it while restored tiered topics have records there.");
 
-    public static final Property<URI> ENDPOINT = Property.parsed(
+    public static final Property<URI> ENDPOINT = SECTION.parsed(
                     "remote.storage.s3.endpoint",
                     ValueType.STRING,
                     "an http or https URL",
@@ -41,63 +43,49 @@ public final class RemoteStorageProperties {
             .emptyIsUnset()
             .doc("The address of an S3-compatible store. Unset: AWS.");
 
-    public static final Property<String> REGION = Property.text("remote.storage.s3.region")
+    public static final Property<String> REGION = SECTION.text("remote.storage.s3.region")
             .emptyIsUnset()
             .doc("The bucket's region. Unset: as AWS's SDK finds it, such as from `AWS_REGION`; with an endpoint,"
                     + " `AWS_REGION` or else `us-east-1`.");
 
-    public static final Property<Boolean> PATH_STYLE = Property.bool("remote.storage.s3.path.style.enable")
+    public static final Property<Boolean> PATH_STYLE = SECTION.bool("remote.storage.s3.path.style.enable")
             .doc(
                     "Whether the bucket's name goes into the path instead of the host name. Unset: only with an endpoint.");
 
-    public static final Property<Boolean> CHECKSUMS = Property.bool("remote.storage.s3.checksums.enable")
+    public static final Property<Boolean> CHECKSUMS = SECTION.bool("remote.storage.s3.checksums.enable")
             .byDefault("true")
             .doc("Whether uploads carry a CRC that the store verifies. Set `false` for a store that refuses"
                     + " `x-amz-checksum` headers. Reads are always checked.");
 
-    public static final Property<Encryption> ENCRYPTION = Property.parsed(
+    public static final Property<Encryption> ENCRYPTION = SECTION.parsed(
                     "remote.storage.s3.encryption", ValueType.STRING, ENCRYPTIONS, RemoteStorageProperties::encryption)
             .emptyIsUnset()
             .byDefault("bucket-default")
             .doc("The server-side encryption that uploads ask for. `bucket-default` asks for none, so the bucket's own"
                     + " setting applies.");
 
-    public static final Property<String> KMS_KEY = Property.text("remote.storage.s3.kms.key.id")
+    public static final Property<String> KMS_KEY = SECTION.text("remote.storage.s3.kms.key.id")
             .emptyIsUnset()
             .doc("With `sse-kms`, the id, ARN or alias of the KMS key. Unset: the key that the store manages, on AWS"
                     + " `aws/s3`.");
 
-    public static final Property<Integer> READER_THREADS = Property.integer("remote.log.reader.threads")
+    public static final Property<Integer> READER_THREADS = SECTION.integer("remote.log.reader.threads")
             .range(1, 1_000)
             .byDefault("10")
             .doc("Downloads from the object store that partitions share, each on one connection. Twice as many are"
                     + " kept for partitions that have no download running.");
 
-    public static final Property<Long> READ_BUFFER_BYTES = Property.longInteger("remote.storage.read.buffer.bytes")
+    public static final Property<Long> READ_BUFFER_BYTES = SECTION.longInteger("remote.storage.read.buffer.bytes")
             .range(1 << 10, Long.MAX_VALUE)
             .byDefault("67108864")
             .doc("Heap for downloaded records. A partition that is being read takes 2 MiB, or up to half of it with"
                     + " read-ahead; when the buffer is full, partitions take turns.");
 
-    public static final Property<Integer> READ_TIMEOUT_MS = Property.integer("remote.storage.read.timeout.ms")
+    public static final Property<Integer> READ_TIMEOUT_MS = SECTION.integer("remote.storage.read.timeout.ms")
             .range(1, Integer.MAX_VALUE)
             .byDefault("10000")
             .doc("How long a download may take before its readers get the retriable KAFKA_STORAGE_ERROR. Other"
                     + " partitions of a fetch never wait for it.");
-
-    static final List<Property<?>> ALL = List.of(
-            ENABLE,
-            URL,
-            RESTORE_URL,
-            ENDPOINT,
-            REGION,
-            PATH_STYLE,
-            CHECKSUMS,
-            ENCRYPTION,
-            KMS_KEY,
-            READER_THREADS,
-            READ_BUFFER_BYTES,
-            READ_TIMEOUT_MS);
 
     private RemoteStorageProperties() {}
 

@@ -1,17 +1,22 @@
 package io.flotilla.broker.config.properties;
 
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Section;
 
 /** The properties that say how stored records are looked after, and how much of a disk is left free. */
 public final class StorageProperties {
-    public static final Property<Long> SCRUB_INTERVAL_MS = Property.longInteger("log.scrub.interval.ms")
+    static final Section RECORD_CARE = new Section();
+
+    public static final Property<Long> SCRUB_INTERVAL_MS = RECORD_CARE
+            .longInteger("log.scrub.interval.ms")
             .range(0, Long.MAX_VALUE)
             .byDefault("86400000")
             .doc(
                     "How often all stored records are read, checked and compared between replicas, in milliseconds, to find and"
                             + " repair what disks have changed; 0: never. Each partition's leader sees to it.");
 
-    public static final Property<Long> SCRUB_BYTES_PER_SECOND = Property.longInteger("log.scrub.bytes.per.second")
+    public static final Property<Long> SCRUB_BYTES_PER_SECOND = RECORD_CARE
+            .longInteger("log.scrub.bytes.per.second")
             .range(1, Long.MAX_VALUE)
             .byDefault("8388608")
             .doc(
@@ -19,7 +24,8 @@ public final class StorageProperties {
                             + " same. A quarter of it while the machine's processors are busy."
                             + " Unless you set it, the rate rises so that a pass takes about a week at most.");
 
-    public static final Property<Long> RECHECK_INTERVAL_MS = Property.longInteger("log.recheck.interval.ms")
+    public static final Property<Long> RECHECK_INTERVAL_MS = RECORD_CARE
+            .longInteger("log.recheck.interval.ms")
             .range(0, Long.MAX_VALUE)
             .byDefault("300000")
             .doc(
@@ -28,22 +34,8 @@ public final class StorageProperties {
                             + " not noticed by the broker, but by consumers that check. 0: every read checks what it reads, and"
                             + " copies it for that.");
 
-    public static final Property<Long> MIN_FREE_BYTES = Property.longInteger("log.dir.min.free.bytes")
-            .range(0, Long.MAX_VALUE)
-            .byDefault("134217728")
-            .doc(
-                    "The reserve of each log directory's disk. With fewer bytes free, its replicas take no new records. A partition"
-                            + " that needs them refuses records, with an error that makes producers try again. Reads, deletions and administration go on, and so"
-                            + " does everything once there is space again.");
-
-    public static final Property<Integer> MAX_OPEN_SEGMENTS = Property.integer("log.max.open.segments")
-            .range(1, Integer.MAX_VALUE)
-            .doc(
-                    "Most segment files that each log directory keeps open for appends; beyond it, an append costs a sync of its own."
-                            + " Unset: half of the process's limit of open files, shared among the directories. Idle files close"
-                            + " sooner: see [Open files](../internals/storage.md#open-files).");
-
-    public static final Property<Long> REDO_BYTES = Property.longInteger("log.redo.journal.bytes")
+    public static final Property<Long> REDO_BYTES = RECORD_CARE
+            .longInteger("log.redo.journal.bytes")
             .range(0, Long.MAX_VALUE)
             .byDefault("67108864")
             .doc(
@@ -51,16 +43,35 @@ public final class StorageProperties {
                             + " there, and their own files are synced later. Too small, it is in use only at times; it never takes more"
                             + " than 268435456. 0: each append is synced in its own file.");
 
-    public static final Property<Long> METADATA_SNAPSHOT_BYTES = Property.longInteger(
-                    "metadata.log.max.record.bytes.between.snapshots")
+    public static final Property<Integer> MAX_OPEN_SEGMENTS = RECORD_CARE
+            .integer("log.max.open.segments")
+            .range(1, Integer.MAX_VALUE)
+            .doc(
+                    "Most segment files that each log directory keeps open for appends; beyond it, an append costs a sync of its own."
+                            + " Unset: half of the process's limit of open files, shared among the directories. Idle files close"
+                            + " sooner: see [Open files](../internals/storage.md#open-files).");
+
+    public static final Property<Long> MIN_FREE_BYTES = RECORD_CARE
+            .longInteger("log.dir.min.free.bytes")
+            .range(0, Long.MAX_VALUE)
+            .byDefault("134217728")
+            .doc(
+                    "The reserve of each log directory's disk. With fewer bytes free, its replicas take no new records. A partition"
+                            + " that needs them refuses records, with an error that makes producers try again. Reads, deletions and administration go on, and so"
+                            + " does everything once there is space again.");
+
+    static final Section METADATA_SNAPSHOTS = new Section();
+
+    public static final Property<Long> METADATA_SNAPSHOT_BYTES = METADATA_SNAPSHOTS
+            .longInteger("metadata.log.max.record.bytes.between.snapshots")
             .range(1, Long.MAX_VALUE)
             .byDefault("1048576")
             .doc(
                     "The metadata leader writes a snapshot, and drops the log before it, when the changes since the last snapshot"
                             + " take this many bytes and at least as many as that snapshot.");
 
-    public static final Property<Long> METADATA_SNAPSHOT_INTERVAL_MS = Property.longInteger(
-                    "metadata.log.max.snapshot.interval.ms")
+    public static final Property<Long> METADATA_SNAPSHOT_INTERVAL_MS = METADATA_SNAPSHOTS
+            .longInteger("metadata.log.max.snapshot.interval.ms")
             .range(0, Long.MAX_VALUE)
             .byDefault("3600000")
             .doc("The metadata leader also writes a snapshot when the first change since the last one is this old, in"

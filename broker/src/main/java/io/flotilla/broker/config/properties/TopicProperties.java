@@ -10,7 +10,9 @@ import static io.flotilla.broker.config.read.Property.someOf;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.TopicProperty.Synonym;
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.wire.format.FormatGate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,9 @@ public final class TopicProperties {
     private static final Pattern THROTTLED_REPLICAS = Pattern.compile("\\*|(\\d+:\\d+(,\\d+:\\d+)*+)?");
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 3_600_000;
+
+    /** Each declaration below adds itself. Never changes once the class is initialized. */
+    private static final SortedMap<String, TopicProperty<?>> BY_NAME = new TreeMap<>();
 
     // Cleanup and retention
 
@@ -62,12 +67,11 @@ public final class TopicProperties {
                             + " -1: no limit."),
             as(LogProperties.LOG_RETENTION_BYTES));
 
-    public static final TopicProperty<List<String>> HOLD_GROUPS = effective(RetentionHold.GROUPS);
-    public static final TopicProperty<Long> HOLD_MS = effective(RetentionHold.MS);
-    public static final TopicProperty<Long> HOLD_BYTES = effective(RetentionHold.BYTES);
     public static final TopicProperty<Boolean> DELETION_PROTECTION = effective(
             bool("deletion.protection")
                     .byDefault("false")
+                    .since(FormatGate.DELETION_PROTECTION)
+                    .guardsData()
                     .doc(
                             "Refuse to delete or trim the topic. Retention and compaction still apply; see [protection](../operate/apply.md#deletion-protection)."));
 
@@ -169,7 +173,7 @@ public final class TopicProperties {
             as(BrokerProperties.MESSAGE_MAX_BYTES));
 
     public static final TopicProperty<Integer> MAX_DECOMPRESSED_BYTES =
-            effective(LogProperties.MAX_DECOMPRESSED_BYTES, as(LogProperties.MAX_DECOMPRESSED_BYTES));
+            effective(BrokerProperties.MAX_DECOMPRESSED_BYTES, as(BrokerProperties.MAX_DECOMPRESSED_BYTES));
 
     public static final TopicProperty<String> COMPRESSION_TYPE = effective(
             oneOf("compression.type", "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")
@@ -211,26 +215,36 @@ public final class TopicProperties {
     public static final TopicProperty<Boolean> KEY_SCHEMA_VALIDATION = effective(
             bool("confluent.key.schema.validation")
                     .byDefault("false")
+                    .since(FormatGate.SCHEMA_VALIDATION)
+                    .guardsData()
                     .doc(
                             "Refuse records whose key names no schema of the topic's subject; see [validation](../develop/schemas.md#validation)."));
 
     public static final TopicProperty<Boolean> VALUE_SCHEMA_VALIDATION =
             effective(bool("confluent.value.schema.validation")
                     .byDefault("false")
+                    .since(FormatGate.SCHEMA_VALIDATION)
+                    .guardsData()
                     .doc("Refuse records whose value names no schema of the topic's subject."));
 
     public static final TopicProperty<SubjectStrategy> KEY_SUBJECT_STRATEGY = effective(SubjectStrategy.property(
                     "confluent.key.subject.name.strategy")
+            .since(FormatGate.SCHEMA_VALIDATION)
+            .guardsData()
             .doc("The subject for validating keys: TOPIC-key, the record type's full name, or TOPIC- and that name."));
 
     public static final TopicProperty<SubjectStrategy> VALUE_SUBJECT_STRATEGY = effective(
             SubjectStrategy.property("confluent.value.subject.name.strategy")
+                    .since(FormatGate.SCHEMA_VALIDATION)
+                    .guardsData()
                     .doc(
                             "The subject for validating values: TOPIC-value, the record type's full name, or TOPIC- and that name."));
 
     public static final TopicProperty<String> SCHEMA_VALIDATION_MODE = effective(
             oneOf("schema.validation.mode", "id", "payload")
                     .byDefault("id")
+                    .since(FormatGate.SCHEMA_VALIDATION)
+                    .guardsData()
                     .doc(
                             "What validation checks. id: the schema's id. payload: also that the data matches the schema, which costs more CPU."));
 
@@ -275,7 +289,7 @@ public final class TopicProperties {
                     .doc(
                             "With write.caching: a replica syncs after this many records, before it acknowledges the last of them."
                                     + " Without it, every record is synced before it is acknowledged."),
-            as(ReplicationProperties.FLUSH_MESSAGES));
+            as(LogProperties.FLUSH_MESSAGES));
 
     public static final TopicProperty<Long> FLUSH_MS = effective(
             longInteger("flush.ms")
@@ -284,7 +298,7 @@ public final class TopicProperties {
                     .doc(
                             "With write.caching: a replica syncs a record this many milliseconds after writing it, at the latest;"
                                     + " with 0, before it acknowledges the record."),
-            as(ReplicationProperties.FLUSH_MS));
+            as(LogProperties.FLUSH_MS));
 
     public static final TopicProperty<Boolean> UNCLEAN_LEADER_ELECTION = accepted(
             bool("unclean.leader.election.enable")
@@ -296,6 +310,7 @@ public final class TopicProperties {
 
     public static final TopicProperty<LeaderPreference> LEADERS_PREFERENCE = effective(
             LeaderPreference.property("leaders.preference")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_4)
                     .doc(
                             "The racks that should lead the topic's partitions; see [leader racks](../operate/balancing.md#leaders-where-the-clients-are)."),
             as(BalanceProperties.LEADERS_PREFERENCE));
@@ -315,6 +330,7 @@ public final class TopicProperties {
 
     public static final TopicProperty<Boolean> REMOTE_STORAGE = effective(bool("remote.storage.enable")
             .byDefault("false")
+            .guardsData()
             .doc(
                     "Leaders upload the topic's records to the object store, and replicas keep only what local retention asks"
                             + " for. Needs `remote.log.storage.system.enable`, and a topic that is not compacted."));
@@ -322,6 +338,8 @@ public final class TopicProperties {
     public static final TopicProperty<Boolean> BACKUP = effective(
             bool("backup.enable")
                     .byDefault("false")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_5)
+                    .guardsData()
                     .doc(
                             "Saves the topic's records to the object store for a restore, whatever its cleanup policy. Switching it off deletes"
                                     + " the backup. Tiered topics and `_schemas` are always saved; a tiered topic with this setting has no copy lag."),
@@ -361,6 +379,7 @@ public final class TopicProperties {
             longInteger("remote.copy.lag.ms")
                     .range(Tiering.AS_LOCAL_RETENTION, LONG_MAX)
                     .byDefault("0")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_4)
                     .doc(
                             "With tiered storage: uploads wait until a segment's newest record is this old, in milliseconds, or"
                                     + " remote.copy.lag.bytes is reached; 0: they never wait; -1: as local.retention.ms."),
@@ -370,88 +389,21 @@ public final class TopicProperties {
             longInteger("remote.copy.lag.bytes")
                     .range(Tiering.AS_LOCAL_RETENTION, LONG_MAX)
                     .byDefault("-1")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_4)
                     .doc(
                             "With tiered storage: uploads wait until this many bytes follow a segment, or remote.copy.lag.ms is"
                                     + " reached; 0: they never wait; -1: as local.retention.bytes."),
             as(UploadProperties.COPY_LAG_BYTES));
 
-    // Iceberg
-    public static final TopicProperty<String> ICEBERG_MODE = effective(IcebergTopic.MODE);
-    public static final TopicProperty<String> ICEBERG_TABLE = effective(IcebergTopic.TABLE);
-    public static final TopicProperty<Long> ICEBERG_HOLD_MS = effective(IcebergTopic.HOLD_MS);
-    public static final TopicProperty<Long> ICEBERG_HOLD_BYTES = effective(IcebergTopic.HOLD_BYTES);
-    public static final TopicProperty<String> ICEBERG_PARTITIONING = effective(IcebergTopic.PARTITIONING);
-    public static final TopicProperty<String> ICEBERG_UPKEEP = effective(IcebergTopic.UPKEEP);
-    public static final TopicProperty<String> ICEBERG_DEFAULT_SCHEMA = effective(IcebergTopic.DEFAULT_SCHEMA);
-    public static final TopicProperty<String> ICEBERG_CONTINUE = effective(IcebergTopic.CONTINUE);
-
-    private static final List<TopicProperty<?>> TABLE = List.of(
-            CLEANUP_POLICY,
-            RETENTION_MS,
-            RETENTION_BYTES,
-            HOLD_GROUPS,
-            HOLD_MS,
-            HOLD_BYTES,
-            DELETION_PROTECTION,
-            DELETE_RETENTION_MS,
-            MIN_CLEANABLE_DIRTY_RATIO,
-            MIN_COMPACTION_LAG_MS,
-            MAX_COMPACTION_LAG_MS,
-            FILE_DELETE_DELAY_MS,
-            SEGMENT_BYTES,
-            SEGMENT_MS,
-            INDEX_INTERVAL_BYTES,
-            SEGMENT_INDEX_BYTES,
-            SEGMENT_JITTER_MS,
-            PREALLOCATE,
-            MAX_MESSAGE_BYTES,
-            MAX_DECOMPRESSED_BYTES,
-            COMPRESSION_TYPE,
-            GZIP_LEVEL,
-            LZ4_LEVEL,
-            ZSTD_LEVEL,
-            MESSAGE_TIMESTAMP_TYPE,
-            TIMESTAMP_BEFORE_MAX_MS,
-            TIMESTAMP_AFTER_MAX_MS,
-            KEY_SCHEMA_VALIDATION,
-            VALUE_SCHEMA_VALIDATION,
-            KEY_SUBJECT_STRATEGY,
-            VALUE_SUBJECT_STRATEGY,
-            SCHEMA_VALIDATION_MODE,
-            FOLLOWER_READ,
-            DEAD_LETTERS,
-            WRITE_CACHING,
-            MIN_INSYNC_REPLICAS,
-            FLUSH_MESSAGES,
-            FLUSH_MS,
-            UNCLEAN_LEADER_ELECTION,
-            LEADERS_PREFERENCE,
-            LEADER_THROTTLED_REPLICAS,
-            FOLLOWER_THROTTLED_REPLICAS,
-            BACKUP,
-            REMOTE_STORAGE,
-            REMOTE_COPY_DISABLE,
-            REMOTE_DELETE_ON_DISABLE,
-            LOCAL_RETENTION_MS,
-            LOCAL_RETENTION_BYTES,
-            COPY_LAG_MS,
-            COPY_LAG_BYTES,
-            ICEBERG_MODE,
-            ICEBERG_TABLE,
-            ICEBERG_HOLD_MS,
-            ICEBERG_HOLD_BYTES,
-            ICEBERG_PARTITIONING,
-            ICEBERG_UPKEEP,
-            ICEBERG_DEFAULT_SCHEMA,
-            ICEBERG_CONTINUE);
-
-    private static final SortedMap<String, TopicProperty<?>> BY_NAME = byName();
+    static {
+        Section.join(RetentionHold.SECTION, IcebergTopic.SECTION).forEach(TopicProperties::effective);
+    }
 
     private TopicProperties() {}
 
     /** All properties by name, in the order of their names. */
     public static SortedMap<String, TopicProperty<?>> all() {
-        return BY_NAME;
+        return Collections.unmodifiableSortedMap(BY_NAME);
     }
 
     /** The property that a user may set under this name, or null. */
@@ -467,11 +419,16 @@ public final class TopicProperties {
     }
 
     private static <T> TopicProperty<T> effective(Property<T> property, Synonym... synonyms) {
-        return new TopicProperty<>(property, List.of(synonyms), true);
+        return add(new TopicProperty<>(property, List.of(synonyms), true));
     }
 
     private static <T> TopicProperty<T> accepted(Property<T> property, Synonym... synonyms) {
-        return new TopicProperty<>(property, List.of(synonyms), false);
+        return add(new TopicProperty<>(property, List.of(synonyms), false));
+    }
+
+    private static <T> TopicProperty<T> add(TopicProperty<T> property) {
+        BY_NAME.put(property.name(), property);
+        return property;
     }
 
     private static Synonym as(Property<?> broker) {
@@ -486,13 +443,5 @@ public final class TopicProperties {
             }
             return text;
         });
-    }
-
-    private static SortedMap<String, TopicProperty<?>> byName() {
-        SortedMap<String, TopicProperty<?>> byName = new TreeMap<>();
-        for (TopicProperty<?> property : TABLE) {
-            byName.put(property.name(), property);
-        }
-        return Collections.unmodifiableSortedMap(byName);
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.config.properties;
 
 import io.flotilla.broker.config.read.Property;
+import io.flotilla.wire.format.FormatGate;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -11,16 +12,20 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class UnlistedTopicProperties {
     public static final TopicProperty<String> IMPLICIT = unlisted(Property.text("internal.implicit.settings")
+            .since(FormatGate.SETTINGS_OF_FORMAT_6)
             .doc("The names of the topic's settings that brokers describe as defaults."));
 
     /** Described only where set, so that a reconciler finds what it has written. */
     public static final List<TopicProperty<?>> OF_KAFKA_3 = List.of(
             unlisted(Property.text("message.format.version")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_6)
                     .doc(Property.NO_EFFECT + "records always have the format of Kafka 0.11 and later.")),
             unlisted(Property.bool("message.downconversion.enable")
+                    .since(FormatGate.SETTINGS_OF_FORMAT_6)
                     .doc(Property.NO_EFFECT + "brokers never convert records to an older format.")),
             unlisted(Property.longInteger("message.timestamp.difference.max.ms")
                     .range(0, Long.MAX_VALUE)
+                    .since(FormatGate.SETTINGS_OF_FORMAT_6)
                     .doc(Property.NO_EFFECT
                             + "use message.timestamp.before.max.ms and message.timestamp.after.max.ms.")));
 

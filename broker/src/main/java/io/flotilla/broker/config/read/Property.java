@@ -1,5 +1,6 @@
 package io.flotilla.broker.config.read;
 
+import io.flotilla.wire.format.FormatGate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -10,11 +11,11 @@ import java.util.stream.Collectors;
 
 /**
  * One property a user may set: its name, how its value is written, what is allowed, its default and its meaning.
- * Immutable. Built by one of the static methods; {@code doc} ends the definition:
+ * Immutable. Built by a method of its {@link Section}, or by a static method if it has none; {@code doc} ends the definition:
  *
  * <pre>{@code
  * Property<Integer> NUM_PARTITIONS =
- *         Property.integer("num.partitions").range(1, 10_000).byDefault("1").doc("Partitions of a topic ...");
+ *         TOPICS.integer("num.partitions").range(1, 10_000).byDefault("1").doc("Partitions of a topic ...");
  * }</pre>
  *
  * @param <T> the value as the program reads it
@@ -32,7 +33,16 @@ public final class Property<T> {
     private final boolean required;
     private final boolean dynamic;
     private final boolean perListener;
+    private final FormatGate gate;
+    private final Guard guard;
     private final String doc;
+
+    /** Which of a property's values guard data. */
+    private enum Guard {
+        NONE,
+        ALL_BUT_DEFAULT,
+        ALL
+    }
 
     private Property(Draft<T> draft, String doc) {
         this.name = draft.name;
@@ -42,6 +52,8 @@ public final class Property<T> {
         this.required = draft.required;
         this.dynamic = draft.dynamic;
         this.perListener = draft.perListener;
+        this.gate = draft.gate;
+        this.guard = draft.guard;
         this.doc = doc;
         this.defaultText = draft.defaultText;
         this.defaultValue = defaultText == null ? null : parse(defaultText);
@@ -83,6 +95,23 @@ public final class Property<T> {
     /** True when a listener may have its own value. Such a property never changes while brokers run. */
     public boolean perListener() {
         return perListener;
+    }
+
+    /** What the cluster's format version must allow before the metadata stores this setting. */
+    public Optional<FormatGate> gate() {
+        return Optional.ofNullable(gate);
+    }
+
+    /** True when this stored value guards data, and so survives a request that omits it. */
+    public boolean guardsData(String text) {
+        if (guard != Guard.ALL_BUT_DEFAULT) {
+            return guard == Guard.ALL;
+        }
+        try {
+            return !Objects.equals(parse(text), defaultValue);
+        } catch (IllegalArgumentException ofAnotherRelease) {
+            return true;
+        }
     }
 
     /** This property under a listener's prefix, where it has no default. */
@@ -216,6 +245,9 @@ public final class Property<T> {
         private boolean required;
         private boolean dynamic;
         private boolean perListener;
+        private FormatGate gate;
+        private Guard guard = Guard.NONE;
+        private Section section;
         private long minimum;
 
         private Draft(String name, ValueType type, String allowed, Function<String, T> parser) {
@@ -294,9 +326,37 @@ public final class Property<T> {
             return this;
         }
 
+        /** The metadata stores this setting only once the gate is open. Every new setting of topics, groups or the cluster needs one. */
+        public Draft<T> since(FormatGate gate) {
+            this.gate = gate;
+            return this;
+        }
+
+        /** Any value but the default guards data; see {@code StickySettings}. */
+        public Draft<T> guardsData() {
+            guard = Guard.ALL_BUT_DEFAULT;
+            return this;
+        }
+
+        /** Every value guards data, because setting the default differs from leaving the property unset. */
+        public Draft<T> guardsDataEvenAtDefault() {
+            guard = Guard.ALL;
+            return this;
+        }
+
+        /** The finished property joins this section. The methods of {@link Section} call this. */
+        public Draft<T> in(Section section) {
+            this.section = section;
+            return this;
+        }
+
         /** Ends the definition with what the property means: a sentence or two, with units. */
         public Property<T> doc(String doc) {
-            return new Property<>(this, doc);
+            Property<T> property = new Property<>(this, doc);
+            if (section != null) {
+                section.add(property);
+            }
+            return property;
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.config.properties.ReplicationProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
@@ -21,7 +21,7 @@ public enum EvenFactorPolicy {
     private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.controller.EvenFactorPolicy");
 
     public static EvenFactorPolicy of(BrokerConfig config) {
-        String value = config.get(ReplicationProperties.EVEN_FACTOR_POLICY);
+        String value = config.get(BrokerProperties.EVEN_FACTOR_POLICY);
         return valueOf(value.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
@@ -44,7 +44,7 @@ public enum EvenFactorPolicy {
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     "%s=round-up makes replication factor %d into %d, but only %d brokers are registered; ask for %d or add a broker"
                             .formatted(
-                                    ReplicationProperties.EVEN_FACTOR_POLICY.name(),
+                                    BrokerProperties.EVEN_FACTOR_POLICY.name(),
                                     requested,
                                     requested + 1,
                                     brokers,
@@ -67,7 +67,7 @@ public enum EvenFactorPolicy {
                                     + " more failures than %d. Use %d or %d")
                             .formatted(
                                     factor,
-                                    ReplicationProperties.EVEN_FACTOR_POLICY.name(),
+                                    BrokerProperties.EVEN_FACTOR_POLICY.name(),
                                     factor,
                                     factor - 1,
                                     factor - 1,
@@ -82,7 +82,7 @@ public enum EvenFactorPolicy {
                     "{} has 2 replicas and is unavailable while either broker is down, because a partition needs a majority of its"
                             + " replicas. Use 3 replicas to survive a failure; see {}",
                     name,
-                    ReplicationProperties.EVEN_FACTOR_POLICY.name());
+                    BrokerProperties.EVEN_FACTOR_POLICY.name());
         }
     }
 

@@ -1,22 +1,10 @@
 package io.flotilla.broker.controller.rules;
 
-import io.flotilla.broker.config.ImplicitSettings;
-import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.config.SettingScope;
-import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.BalanceProperties;
-import io.flotilla.broker.config.properties.BrokerProperties;
-import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.LeaderPreference;
-import io.flotilla.broker.config.properties.LogProperties;
-import io.flotilla.broker.config.properties.RetentionHold;
-import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
-import io.flotilla.broker.config.properties.TopicProperty;
-import io.flotilla.broker.config.properties.UnlistedTopicProperties;
-import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.IgnoredSettings;
-import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
@@ -26,11 +14,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,35 +32,6 @@ public final class NewSettings {
             "index.interval.bytes", 256L,
             "log.index.interval.bytes", 256L);
 
-    /** A broker of format version 3 would ignore these, and as metadata leader refuse every change of a resource that has one. */
-    private static final Set<String> SINCE_FORMAT_4 = Set.of(
-            TopicProperties.MAX_DECOMPRESSED_BYTES.name(),
-            TopicProperties.COPY_LAG_MS.name(),
-            TopicProperties.COPY_LAG_BYTES.name(),
-            TopicProperties.LEADERS_PREFERENCE.name(),
-            BalanceProperties.LEADERS_PREFERENCE.name(),
-            UploadProperties.COPY_LAG_MS.name(),
-            UploadProperties.COPY_LAG_BYTES.name(),
-            ShareProperties.DEAD_LETTER_PREFIX.name(),
-            ShareProperties.DEAD_LETTER_AUTO_CREATE.name());
-
-    private static final Set<String> SINCE_FORMAT_5 = Set.of(
-            UploadProperties.DELETE_DELAY_MS.name(),
-            TopicProperties.BACKUP.name(),
-            UploadProperties.BACKUP.name(),
-            GroupKeys.SHARE_BACKOFF_MS.name(),
-            GroupKeys.SHARE_MAX_BACKOFF_MS.name(),
-            GroupKeys.SHARE_DELAY_MS.name());
-
-    private static final Set<String> SINCE_FORMAT_6 = Stream.of(
-                    IcebergTopic.SINCE_FORMAT_6.stream().map(Property::name),
-                    RetentionHold.NAMES.stream(),
-                    PauseSetting.NAMES.stream(),
-                    Stream.of(ImplicitSettings.NAME, LogProperties.TOPIC_RULES.name()),
-                    UnlistedTopicProperties.OF_KAFKA_3.stream().map(TopicProperty::name))
-            .flatMap(names -> names)
-            .collect(Collectors.toUnmodifiableSet());
-
     private final ConfigResource resource;
     private final SortedMap<String, String> values = new TreeMap<>();
 
@@ -87,17 +43,9 @@ public final class NewSettings {
 
     /** Throws {@link Refusal} if a broker that the cluster may still run could not read a value. */
     public void requireReadable(FeatureLevels features) {
-        for (String name : values.keySet()) {
-            if (SINCE_FORMAT_4.contains(name) || name.endsWith(GroupKeys.ASSIGNOR_OFFLOAD)) {
-                Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_4, features);
-            } else if (SINCE_FORMAT_6.contains(name)) {
-                Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_6, features);
-            } else if (SINCE_FORMAT_5.contains(name) || IcebergTopic.NAMES.contains(name)) {
-                Refusal.unlessFormat(name, FormatGate.SETTINGS_OF_FORMAT_5, features);
-            } else if (name.equals(LogProperties.CLEANUP_PAUSED.name())) {
-                Refusal.unlessFormat(name, FormatGate.CLEANUP_PAUSE, features);
-            } else if (name.equals(BrokerProperties.DEFAULT_REPLICATION_FACTOR.name())) {
-                Refusal.unlessFormat(name, FormatGate.DYNAMIC_REPLICATION_FACTOR, features);
+        if (resource.type() != ConfigResource.CLIENT_METRICS) {
+            for (String name : values.keySet()) {
+                scope().find(name).ifPresent(setting -> Refusal.unlessFormat(setting, features));
             }
         }
         if (features.allows(FormatGate.LOWER_SETTING_MINIMUMS)) {
@@ -139,12 +87,19 @@ public final class NewSettings {
         if (resource.type() == ConfigResource.GROUP || resource.type() == ConfigResource.CLIENT_METRICS) {
             return;
         }
-        SettingScope scope = resource.type() == ConfigResource.TOPIC ? SettingScope.TOPIC : SettingScope.BROKER;
         IgnoredSettings ignored = new IgnoredSettings();
         for (String name : values.keySet()) {
-            scope.whyIgnored(name).ifPresent(reason -> ignored.add(name, reason));
+            scope().whyIgnored(name).ifPresent(reason -> ignored.add(name, reason));
         }
         ignored.warning().ifPresent(warning -> LOG.warn("{}: {}", subject(resource), warning));
+    }
+
+    private SettingScope scope() {
+        return switch (resource.type()) {
+            case ConfigResource.TOPIC -> SettingScope.TOPIC;
+            case ConfigResource.GROUP -> SettingScope.GROUP;
+            default -> SettingScope.BROKER;
+        };
     }
 
     static String subject(ConfigResource resource) {

@@ -2,8 +2,10 @@ package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.ImplicitSettings;
-import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.format.FormatGate;
@@ -22,9 +24,10 @@ public final class ProtectionRules {
 
     /** Throws {@link Refusal} if the settings of a topic or broker name protection before every broker enforces it. */
     public static void check(Map<String, String> configs, FeatureLevels features) {
-        for (String name : List.of(DeletionProtection.NAME, LogProperties.DEFAULT_DELETION_PROTECTION.name())) {
-            if (configs.containsKey(name)) {
-                Refusal.unlessFormat(name, FormatGate.DELETION_PROTECTION, features);
+        for (Property<Boolean> setting :
+                List.of(TopicProperties.DELETION_PROTECTION.property(), BrokerProperties.DEFAULT_DELETION_PROTECTION)) {
+            if (configs.containsKey(setting.name())) {
+                Refusal.unlessFormat(setting, features);
             }
         }
     }
@@ -32,7 +35,7 @@ public final class ProtectionRules {
     /** Adds the cluster's default to the settings of a new topic. */
     public static void addDefault(
             String topic, Map<String, String> configs, ConfigLayers layers, FeatureLevels features) {
-        if (layers.value(LogProperties.DEFAULT_DELETION_PROTECTION)
+        if (layers.value(BrokerProperties.DEFAULT_DELETION_PROTECTION)
                 && features.allows(FormatGate.DELETION_PROTECTION)
                 && !configs.containsKey(DeletionProtection.NAME)
                 && !TopicNames.isInternal(topic)

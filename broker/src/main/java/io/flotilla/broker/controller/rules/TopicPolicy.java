@@ -1,6 +1,6 @@
 package io.flotilla.broker.controller.rules;
 
-import io.flotilla.broker.config.properties.LogProperties;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -25,7 +25,7 @@ public final class TopicPolicy {
     /** For restores, mirrors and the balancer. */
     public static final TopicPolicy NONE = new TopicPolicy(List.of());
 
-    private static final String SETTING = LogProperties.TOPIC_RULES.name();
+    private static final String SETTING = BrokerProperties.TOPIC_RULES.name();
 
     private final List<TopicRule> rules;
 

@@ -6,7 +6,6 @@ import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataState;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ public final class ValidationRules {
     public void check(Map<String, String> configs) {
         for (TopicProperty<?> property : SchemaValidation.PROPERTIES) {
             if (configs.containsKey(property.name())) {
-                Refusal.unlessFormat(property.name(), FormatGate.SCHEMA_VALIDATION, state.features);
+                Refusal.unlessFormat(property.property(), state.features);
             }
         }
         if (SchemaValidation.of(configs, layers).isOn() && TopicProperties.DEAD_LETTERS.value(configs, layers)) {

@@ -30,7 +30,7 @@ class TopicPropertiesTest {
                 constants.add(field.get(null));
             }
         }
-        assertThat(TopicProperties.all().values()).hasSameElementsAs(castToProperties(constants));
+        assertThat(TopicProperties.all().values()).containsAll(castToProperties(constants));
     }
 
     @Test
