@@ -459,7 +459,7 @@ class WallsTest {
     void stateNeedsNoLocks() {
         noMethods()
                 .that()
-                .areDeclaredInClassesThat(not(ADAPTERS.or(named("io.flotilla.raft.host.IntakeBudget"))
+                .areDeclaredInClassesThat(not(ADAPTERS.or(named("io.flotilla.raft.pacing.IntakeBudget"))
                         .or(named("io.flotilla.broker.net.ConnectionSlots"))
                         .or(named("io.flotilla.broker.clock.ClusterClock"))))
                 .should()

@@ -3,7 +3,7 @@ package io.flotilla.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.host.GroupStorage;
-import io.flotilla.raft.host.IntakeBudget;
+import io.flotilla.raft.pacing.IntakeBudget;
 import io.flotilla.testing.NoLeaks;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

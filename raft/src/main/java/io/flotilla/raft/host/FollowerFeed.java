@@ -6,6 +6,8 @@ import io.flotilla.raft.core.Role;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.CommitNotice;
 import io.flotilla.raft.message.Purged;
+import io.flotilla.raft.pacing.CopyQueue;
+import io.flotilla.raft.pacing.LinkThrottle;
 import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -16,9 +18,6 @@ import java.util.List;
  * the group's loop only.
  */
 final class FollowerFeed {
-    /** Payload of one message: large enough to stream, small enough to leave room for other groups. */
-    static final int MAX_PAYLOAD_BYTES = 1 << 20;
-
     /** So much is worth a message of its own also where no commit waits for it. */
     private static final int ENOUGH_BYTES = 32 << 10;
 

@@ -2,11 +2,13 @@ package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Window;
-import io.flotilla.raft.host.IntakeBudget.Priority;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.RaftMessage;
+import io.flotilla.raft.pacing.IntakeBudget;
+import io.flotilla.raft.pacing.IntakeBudget.Priority;
+import io.flotilla.raft.pacing.LinkThrottle;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -99,7 +101,7 @@ final class FollowerPace implements IntakeBudget.Waiter {
         if (!hasTurn && (behind || budget.mustWait(priority))) {
             waitingSinceNanos = waiting ? waitingSinceNanos : host.nanoTime();
             waiting = true;
-            budget.await(this, priority, Math.max(expectedBytes, behind ? FollowerFeed.MAX_PAYLOAD_BYTES : 0));
+            budget.await(this, priority, Math.max(expectedBytes, behind ? LinkThrottle.MAX_PAYLOAD_BYTES : 0));
             return false;
         }
         stopWaiting();

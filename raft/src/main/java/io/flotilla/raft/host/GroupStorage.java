@@ -3,6 +3,7 @@ package io.flotilla.raft.host;
 import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.message.EntryRef;
 import io.flotilla.raft.message.Purged;
+import io.flotilla.raft.pacing.IntakeBudget;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.raft.message.SnapshotRequest;
+import io.flotilla.raft.pacing.LinkThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
@@ -51,7 +52,7 @@ final class IncomingSnapshot {
         if (first == null || !first.isPartOfSame(part)) {
             drop();
             first = part;
-            held = allocator.buffer((int) Math.min(part.totalBytes(), FollowerFeed.MAX_PAYLOAD_BYTES));
+            held = allocator.buffer((int) Math.min(part.totalBytes(), LinkThrottle.MAX_PAYLOAD_BYTES));
         }
         if (part.offset() == held.readableBytes() && Checksum.of(bytes) == part.partCrc()) {
             held.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());

@@ -3,6 +3,7 @@ package io.flotilla.raft.host;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.SendSnapshot;
 import io.flotilla.raft.message.SnapshotRequest;
+import io.flotilla.raft.pacing.LinkThrottle;
 import io.flotilla.raft.quorum.Configuration;
 import io.netty.buffer.ByteBuf;
 import java.util.Map;

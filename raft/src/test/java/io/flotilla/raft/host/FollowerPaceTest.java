@@ -3,7 +3,8 @@ package io.flotilla.raft.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.host.HostCluster.Member;
-import io.flotilla.raft.host.IntakeBudget.Priority;
+import io.flotilla.raft.pacing.IntakeBudget;
+import io.flotilla.raft.pacing.IntakeBudget.Priority;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

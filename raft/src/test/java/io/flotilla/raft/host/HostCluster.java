@@ -9,6 +9,7 @@ import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.RaftOptions;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.message.EntryKind;
+import io.flotilla.raft.pacing.IntakeBudget;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.ConfigurationPlan;
 import io.flotilla.raft.quorum.NodeSet;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.raft.core.DurableState;
 import io.flotilla.raft.core.ReadResult;
 import io.flotilla.raft.core.Role;
+import io.flotilla.raft.pacing.CopyRate;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
+import io.flotilla.raft.pacing.IntakeBudget;
 import io.flotilla.raft.quorum.Configuration;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.raft.pacing.LinkRoom;
 import org.junit.jupiter.api.Test;
 
 /** A follower that needs what its leader's log no longer holds is sent a snapshot. */

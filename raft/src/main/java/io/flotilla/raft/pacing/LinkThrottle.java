@@ -1,4 +1,4 @@
-package io.flotilla.raft.host;
+package io.flotilla.raft.pacing;
 
 import java.util.List;
 import java.util.Map;
@@ -12,9 +12,12 @@ import java.util.function.LongSupplier;
  * on the way; together they would be more than a link takes, and one that loses frames counts as down. Used on the shard's
  * loop only.
  */
-final class LinkThrottle {
+public final class LinkThrottle {
+    /** Payload of one message: large enough to stream, small enough to leave room for other groups. */
+    public static final int MAX_PAYLOAD_BYTES = 1 << 20;
+
     /** Reads for one node at a time: what they bring is not on the link yet, and other shards have theirs. */
-    static final int MAX_READS = 2;
+    public static final int MAX_READS = 2;
 
     /** Ticks without the end of a read after which those under way no longer count: their disk may hang, and others do not. */
     static final int PATIENCE_TICKS = 50;
@@ -30,26 +33,26 @@ final class LinkThrottle {
      * @param nanoTime a monotonic clock
      * @param onHoldingBack told whenever a read has to wait
      */
-    LinkThrottle(IntToLongFunction pendingBytes, LongSupplier nanoTime, Runnable onHoldingBack) {
+    public LinkThrottle(IntToLongFunction pendingBytes, LongSupplier nanoTime, Runnable onHoldingBack) {
         this.pendingBytes = pendingBytes;
         this.nanoTime = nanoTime;
         this.onHoldingBack = onHoldingBack;
     }
 
     /** A read that may have to wait for its turn. */
-    interface Read {
+    public interface Read {
         /** @param ended to be run once when there is nothing more to wait for */
         void begin(Runnable ended);
     }
 
     /** Whether new entries may be read for a node at once: old ones and snapshots leave them half of the room. */
-    boolean takesNewEntries(int node) {
+    public boolean takesNewEntries(int node) {
         return lane(node).hasRoom(1);
     }
 
     /** How large a message to a node may be, so that others are not kept waiting for long. */
-    int maxPayloadBytes(int node) {
-        return (int) Math.min(FollowerFeed.MAX_PAYLOAD_BYTES, lane(node).room.bytes() / 2);
+    public int maxPayloadBytes(int node) {
+        return (int) Math.min(MAX_PAYLOAD_BYTES, lane(node).room.bytes() / 2);
     }
 
     /**
@@ -57,7 +60,7 @@ final class LinkThrottle {
      *
      * @param isUrgent whether it goes before others ({@link ReadQueue})
      */
-    void admit(int node, boolean isUrgent, Read read) {
+    public void admit(int node, boolean isUrgent, Read read) {
         Lane lane = lane(node);
         lane.waiting.add(read, isUrgent);
         lane.release();
@@ -71,7 +74,7 @@ final class LinkThrottle {
     }
 
     /** Whether a read waits for its turn. */
-    boolean isHoldingBack() {
+    public boolean isHoldingBack() {
         for (Lane lane : lanes.values()) {
             if (!lane.waiting.isEmpty()) {
                 return true;
@@ -80,7 +83,7 @@ final class LinkThrottle {
         return false;
     }
 
-    void tick() {
+    public void tick() {
         if (isHoldingBack()) {
             List.copyOf(lanes.values()).forEach(Lane::tick);
         }

@@ -1,4 +1,4 @@
-package io.flotilla.raft.host;
+package io.flotilla.raft.pacing;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -14,12 +14,12 @@ import org.jspecify.annotations.NullMarked;
  * through, it may exceed its limit by one bulk append and one other.
  *
  * <p>An acknowledgement invites the leader to send more. So as the memory fills, followers first wait here for a turn to acknowledge,
- * and only later drop entries ({@link FollowerPace}). Thread-safe; takes no lock while nobody waits.
+ * and only later drop entries ({@code FollowerPace}). Thread-safe; takes no lock while nobody waits.
  */
 @NullMarked
 public final class IntakeBudget {
     /** Who is served first. Each has two marks, in sixteenths of the limit: from one it waits for turns, from the other it drops. */
-    enum Priority {
+    public enum Priority {
         /** New entries of the metadata and the coordinators. */
         INTERNAL(16, 16),
         /** New entries of a group that takes little, which bulk writers must not delay. */
@@ -43,7 +43,7 @@ public final class IntakeBudget {
     }
 
     /** A follower that waits for its turn. */
-    interface Waiter {
+    public interface Waiter {
         /** Called on any thread, under the budget's lock. The waiter must {@link IntakeBudget#unreserve} the bytes later. */
         void granted(long reservedBytes);
     }
@@ -81,7 +81,7 @@ public final class IntakeBudget {
     }
 
     /** Takes memory for an append, or returns false. */
-    boolean tryAcquire(Priority priority, int bytes) {
+    public boolean tryAcquire(Priority priority, int bytes) {
         long below = Math.max(bytesAt(priority.waitMark), bytesAt(priority.dropMark) - bytes);
         for (long used = usedBytes.get(); used - ignoredBytes(priority) < below; used = usedBytes.get()) {
             if (usedBytes.compareAndSet(used, used + bytes)) {
@@ -95,7 +95,7 @@ public final class IntakeBudget {
         return false;
     }
 
-    void release(long bytes) {
+    public void release(long bytes) {
         usedBytes.addAndGet(-bytes);
         if (overdraftBytes.get() > 0) {
             overdraftBytes.updateAndGet(overdraft -> Math.min(overdraft, aboveBulkMark(usedBytes.get())));
@@ -110,12 +110,12 @@ public final class IntakeBudget {
     }
 
     /** Whether a follower needs a turn before it invites more entries. */
-    boolean mustWait(Priority priority) {
+    public boolean mustWait(Priority priority) {
         return lineOf(priority).occupied || !isBelowWaitMark(priority);
     }
 
     /** Queues a follower that expects so many bytes in its turn. One that already waits with this priority keeps its place. */
-    synchronized void await(Waiter waiter, Priority priority, long bytes) {
+    public synchronized void await(Waiter waiter, Priority priority, long bytes) {
         for (Line line : lines) {
             if (line.priority == priority) {
                 line.waiters.put(waiter, bytes);
@@ -128,13 +128,13 @@ public final class IntakeBudget {
     }
 
     /** Takes a follower out of the queue. Its turn may already be on the way to it. */
-    synchronized void endWait(Waiter waiter, long waitedNanos) {
+    public synchronized void endWait(Waiter waiter, long waitedNanos) {
         onWait.accept(waitedNanos);
         lines.forEach(line -> line.remove(waiter));
     }
 
     /** The bytes of a turn have arrived, or are no longer expected. */
-    synchronized void unreserve(long bytes) {
+    public synchronized void unreserve(long bytes) {
         reservedBytes -= bytes;
         grant(0);
     }

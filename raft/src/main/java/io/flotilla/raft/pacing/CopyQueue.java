@@ -1,4 +1,4 @@
-package io.flotilla.raft.host;
+package io.flotilla.raft.pacing;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * pauses, so busy shards take turns and a single one gets the whole rate. Used on the shard's loop only.
  */
 @NullMarked
-final class CopyQueue {
+public final class CopyQueue {
     private static final int READS_PER_SECOND = 50;
 
     private final ReadQueue<Runnable> waiting = new ReadQueue<>();
@@ -24,24 +24,24 @@ final class CopyQueue {
     private boolean releasing;
 
     /** @param onWaiting runs whenever a read has to wait for a tick */
-    CopyQueue(LongSupplier nanoTime, Runnable onWaiting) {
+    public CopyQueue(LongSupplier nanoTime, Runnable onWaiting) {
         this.nanoTime = nanoTime;
         this.onWaiting = onWaiting;
     }
 
-    void setRate(CopyRate newRate) {
+    public void setRate(CopyRate newRate) {
         rate = newRate;
         resumeNanos = nanoTime.getAsLong();
         release();
     }
 
     /** The size of a read that keeps the traffic even. */
-    int readBytes(int maxBytes) {
+    public int readBytes(int maxBytes) {
         return (int) Math.min(maxBytes, Math.max(1, rate.bytesPerSecond() / READS_PER_SECOND));
     }
 
     /** Runs a read now or later; an urgent one goes first ({@link ReadQueue}). */
-    void add(boolean isUrgent, Runnable read) {
+    public void add(boolean isUrgent, Runnable read) {
         waiting.add(read, isUrgent);
         release();
         if (!isEmpty()) {
@@ -49,19 +49,19 @@ final class CopyQueue {
         }
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return waiting.isEmpty();
     }
 
     /** Pays for a finished read. */
-    void pay(int bytes) {
+    public void pay(int bytes) {
         long pauseMs = rate.bucket().applyAsLong(bytes);
         resumeNanos = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
         unpaid = false;
         release();
     }
 
-    void tick() {
+    public void tick() {
         unpaid = false;
         release();
     }

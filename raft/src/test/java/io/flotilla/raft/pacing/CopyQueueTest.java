@@ -1,4 +1,4 @@
-package io.flotilla.raft.host;
+package io.flotilla.raft.pacing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,8 @@
-package io.flotilla.raft.host;
+package io.flotilla.raft.pacing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.raft.host.IntakeBudget.Priority;
+import io.flotilla.raft.pacing.IntakeBudget.Priority;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,17 +1,17 @@
-package io.flotilla.raft.host;
+package io.flotilla.raft.pacing;
 
 /**
  * How much may wait on one link: about what it takes in a moment, found out by trying. Heartbeats, votes and acknowledgements
  * wait behind it, and on a slow link a queue that a fast one does away with in no time would keep them for longer than a broker
  * may be silent. Used on one loop only.
  */
-final class LinkRoom {
-    static final long LEAST_BYTES = 256 << 10;
-    static final long FIRST_BYTES = 1 << 20;
+public final class LinkRoom {
+    public static final long LEAST_BYTES = 256 << 10;
+    public static final long FIRST_BYTES = 1 << 20;
     static final long MOST_BYTES = 16 << 20;
 
     /** A link that takes longer to get from one half of it to a quarter is given less, which keeps it as busy. */
-    static final long LONG_NANOS = 250_000_000;
+    public static final long LONG_NANOS = 250_000_000;
 
     /** One that takes no longer than this is given more. */
     static final long SHORT_NANOS = LONG_NANOS / 4;

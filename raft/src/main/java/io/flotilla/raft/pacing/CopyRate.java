@@ -1,4 +1,4 @@
-package io.flotilla.raft.host;
+package io.flotilla.raft.pacing;
 
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.NullMarked;
