@@ -2,6 +2,7 @@ package io.flotilla.broker.core;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.replica.ReplicaView;
@@ -104,12 +105,12 @@ public final class MetadataBirth {
                         decide();
                     },
                     PATIENCE_MS);
-            ask(FIRST_RETRY_MS);
+            ask(new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS));
         }
         return found;
     }
 
-    private void ask(long retryMs) {
+    private void ask(Backoff backoff) {
         MetadataBegunRequest request = new MetadataBegunRequest(nodeId);
         for (int voter : voters) {
             if (voter != nodeId) {
@@ -124,10 +125,10 @@ public final class MetadataBirth {
         loop.schedule(
                 () -> {
                     if (!found.isDone()) {
-                        ask(Math.min(2 * retryMs, MAX_RETRY_MS));
+                        ask(backoff);
                     }
                 },
-                retryMs);
+                backoff.nextMs());
     }
 
     private void answered(int voter, boolean valid, boolean begun) {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.internaltopic;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.wire.frame.ApiKey;
@@ -44,7 +45,7 @@ public final class CoordinatorClient {
     public <R extends ApiMessage> CompletableFuture<R> call(
             String key, ApiKey api, ApiMessage request, ToIntFunction<R> errorCode) {
         Call<R> call = new Call<>(key, api, request, errorCode);
-        call.send(FIRST_BACKOFF_MS);
+        call.send();
         return call.result;
     }
 
@@ -53,6 +54,7 @@ public final class CoordinatorClient {
         private final ApiKey api;
         private final ApiMessage request;
         private final ToIntFunction<R> errorCode;
+        private final Backoff backoff = new Backoff(FIRST_BACKOFF_MS, MAX_BACKOFF_MS);
         private final long startNanos = clock.nanoTime();
         private final CompletableFuture<R> result = new CompletableFuture<>();
 
@@ -64,10 +66,10 @@ public final class CoordinatorClient {
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // The callbacks handle failures.
-        void send(long backoffMs) {
+        void send() {
             int broker = coordinator();
             if (broker < 0) {
-                retry(backoffMs);
+                retry();
                 return;
             }
             CompletableFuture<Optional<R>> attempt =
@@ -75,16 +77,16 @@ public final class CoordinatorClient {
             EventLoop.Timer watch = watch(broker, attempt);
             attempt.thenAccept(response -> {
                 watch.cancel();
-                response.ifPresentOrElse(answer -> answered(answer, backoffMs), () -> retry(backoffMs));
+                response.ifPresentOrElse(this::answered, this::retry);
             });
         }
 
-        private void answered(R response, long backoffMs) {
+        private void answered(R response) {
             ErrorCode error = ErrorCode.of((short) errorCode.applyAsInt(response));
             switch (error) {
                 case NONE -> result.complete(response);
                 case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS, REQUEST_TIMED_OUT ->
-                    retry(backoffMs);
+                    retry();
                 default -> result.completeExceptionally(new CoordinatorException(error, error.message()));
             }
         }
@@ -102,13 +104,13 @@ public final class CoordinatorClient {
                     WATCH_INTERVAL_MS);
         }
 
-        private void retry(long backoffMs) {
+        private void retry() {
             if (isOverdue()) {
                 result.completeExceptionally(new CoordinatorException(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE,
                         "no coordinator answered " + api.title() + " within " + timeoutMs + " ms"));
             } else {
-                loop.schedule(() -> send(Math.min(2 * backoffMs, MAX_BACKOFF_MS)), backoffMs);
+                loop.schedule(this::send, backoff.nextMs());
             }
         }
 

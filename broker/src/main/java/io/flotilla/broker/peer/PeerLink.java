@@ -1,6 +1,7 @@
 package io.flotilla.broker.peer;
 
 import io.flotilla.broker.clock.ClockReading;
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.ConnectionHandler;
@@ -56,6 +57,7 @@ final class PeerLink implements ConnectionHandler {
 
     private final EventLoop loop;
     private final RandomGenerator random;
+    private final Backoff backoff = new Backoff(MIN_PAUSE_MS, MAX_PAUSE_MS);
     private final Peers.Listener listener;
     private final PeerCalls calls;
 
@@ -84,7 +86,6 @@ final class PeerLink implements ConnectionHandler {
     private boolean laneBroke;
 
     private long incarnation;
-    private long pauseMs = MIN_PAUSE_MS;
     private EventLoop.Timer timer;
     private boolean dialing;
     private boolean stopped;
@@ -277,9 +278,9 @@ final class PeerLink implements ConnectionHandler {
 
     private void dialAfterPause() {
         if (!stopped) {
+            long pauseMs = backoff.nextMs();
             // Half of the pause is left to chance, so that brokers that lost each other do not meet in step again.
             timer = loop.schedule(this::dial, pauseMs / 2 + random.nextLong(pauseMs / 2 + 1));
-            pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
         }
     }
 
@@ -304,19 +305,19 @@ final class PeerLink implements ConnectionHandler {
             complain("Closing the link to " + name + ": no answer to the handshake");
             connection.close();
         } else if (answer.errorCode() != ErrorCode.NONE.code()) {
-            pauseMs = MAX_PAUSE_MS;
+            backoff.skipToMax();
             complain("Refused by " + name + ": " + answer.errorMessage());
             listener.rejected(nodeId, answer.errorMessage());
             connection.close();
         } else if (login.onResponse(answer, identity.nodeId(), nodeId) == PeerLogin.State.PENDING) {
             greet();
         } else if (login.state() == PeerLogin.State.FAILED) {
-            pauseMs = MAX_PAUSE_MS;
+            backoff.skipToMax();
             complain("No link to " + name + ", which did not prove that it is a broker: " + login.failure());
             connection.close();
         } else if (isTooOld(answer.highestFormat())) {
             // Its own link to this broker stays up, so its registration gets a refusal that says why.
-            pauseMs = MAX_PAUSE_MS;
+            backoff.skipToMax();
             complain("No link to " + name + ": it reads only format version " + answer.highestFormat()
                     + ", and the cluster uses " + identity.clusterFormat().getAsInt()
                     + "; install a newer release there");
@@ -362,7 +363,7 @@ final class PeerLink implements ConnectionHandler {
         closeRelay.run();
         up = lanes;
         broken = false;
-        pauseMs = MIN_PAUSE_MS;
+        backoff.reset();
         lastFailure = "";
         LOG.info("Link to {} is up", name);
         listener.connected(nodeId, incarnation);

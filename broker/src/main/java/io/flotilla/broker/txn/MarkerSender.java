@@ -1,5 +1,6 @@
 package io.flotilla.broker.txn;
 
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.LogThrottle;
@@ -43,6 +44,7 @@ public final class MarkerSender implements TransactionServices.Markers {
     private final Supplier<CompletableFuture<Void>> refreshMetadata;
     private final BrokerChannel channel;
     private final LogThrottle logThrottle;
+    private final Backoff backoff = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
     private List<Write> queued = new ArrayList<>();
 
     /** The markers of one transaction. */
@@ -213,6 +215,6 @@ public final class MarkerSender implements TransactionServices.Markers {
                     reason);
         }
         int next = Math.min(attempt + 1, ATTEMPTS_BEFORE_WARNING);
-        loop.schedule(() -> route(writes, next), Math.min(MIN_BACKOFF_MS << attempt, MAX_BACKOFF_MS));
+        loop.schedule(() -> route(writes, next), backoff.delayMs(attempt));
     }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.group.streams;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.group.membership.Change;
 import io.flotilla.broker.group.streams.topology.Topology;
 import io.flotilla.wire.format.FormatGate;
@@ -22,17 +23,18 @@ final class TopologyUploads {
     private static final byte PROCESSOR = 2;
     private static final byte SINK = 3;
 
+    private final Backoff backoff = new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS);
+
     /** Whether the stored description may be that of an earlier version of the application. */
     private boolean outdated;
 
     private long nextMs = Long.MIN_VALUE;
-    private long retryMs = FIRST_RETRY_MS;
 
     /** Notes that an empty group got a member. An application can change its processors without changing its topics. */
     void restarted() {
         outdated = true;
         nextMs = Long.MIN_VALUE;
-        retryMs = FIRST_RETRY_MS;
+        backoff.reset();
     }
 
     /** Returns whether to ask the member whose heartbeat this is. After a yes, it waits ever longer for the upload. */
@@ -40,8 +42,7 @@ final class TopologyUploads {
         if ((application.description() != null && !outdated) || nowMs < nextMs) {
             return false;
         }
-        nextMs = nowMs + retryMs;
-        retryMs = Math.min(2 * retryMs, LAST_RETRY_MS);
+        nextMs = nowMs + backoff.nextMs();
         return true;
     }
 

@@ -1,5 +1,6 @@
 package io.flotilla.broker.metadata.client;
 
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ControllerChannel;
@@ -27,9 +28,9 @@ public final class BrokerRegistrar {
     private final ControllerChannel controller;
     private final RegisterBrokerRequest request;
     private final CompletableFuture<String> registered = new CompletableFuture<>();
+    private final Backoff backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS);
     private List<RegisterBrokerResponse.Broker> brokers = List.of();
     private String foundingId;
-    private long retryMs = FIRST_RETRY_MS;
     private int duplicates;
     private String lastProblem;
 
@@ -92,7 +93,6 @@ public final class BrokerRegistrar {
             lastProblem = problem;
             LOG.info("Broker {} is not registered yet: {}", request.brokerId(), problem);
         }
-        loop.schedule(this::attempt, retryMs);
-        retryMs = Math.min(2 * retryMs, MAX_RETRY_MS);
+        loop.schedule(this::attempt, backoff.nextMs());
     }
 }

@@ -2,9 +2,9 @@ package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.config.listeners.ClientProperties;
 import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
-import io.flotilla.broker.mirror.source.Backoff;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.log.mirror.MirrorMark;

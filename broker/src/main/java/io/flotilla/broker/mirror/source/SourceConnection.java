@@ -2,6 +2,7 @@ package io.flotilla.broker.mirror.source;
 
 import io.flotilla.broker.config.listeners.ClientProperties;
 import io.flotilla.broker.config.listeners.ListenerSettings;
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.wire.frame.ApiKey;
