@@ -1,5 +1,6 @@
 package io.flotilla.log.counter;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
@@ -13,7 +14,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,8 +119,6 @@ final class CounterFile {
     }
 
     private static int checksum(ByteBuffer slot) {
-        CRC32C crc = new CRC32C();
-        crc.update(slot.duplicate().clear().position(Integer.BYTES));
-        return (int) crc.getValue();
+        return Checksum.of(slot.duplicate().clear().position(Integer.BYTES));
     }
 }

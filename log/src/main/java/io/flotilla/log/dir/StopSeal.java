@@ -1,5 +1,6 @@
 package io.flotilla.log.dir;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
@@ -8,13 +9,13 @@ import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.model.LogId;
 import io.flotilla.log.segment.SegmentFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -90,8 +91,6 @@ final class StopSeal {
     }
 
     private static String checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return HexFormat.of().toHexDigits((int) crc.getValue());
+        return HexFormat.of().toHexDigits(Checksum.of(ByteBuffer.wrap(bytes)));
     }
 }

@@ -1,9 +1,9 @@
 package io.flotilla.log.index;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.fs.FileHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /** The length and the CRC-32C of a file's first bytes. They let a writer checksum the whole file without reading it back. */
@@ -30,9 +30,7 @@ record FilePrefix(long bytes, int crc) {
 
     /** Appends a buffer's remaining bytes, without consuming them. */
     FilePrefix plus(ByteBuffer next) {
-        CRC32C ofNext = new CRC32C();
-        ofNext.update(next.duplicate());
-        return plus(new FilePrefix(next.remaining(), (int) ofNext.getValue()));
+        return plus(new FilePrefix(next.remaining(), Checksum.of(next)));
     }
 
     /** A CRC is linear: crc(a, b) = crc(a) * x^(bits of b) + crc(b). */

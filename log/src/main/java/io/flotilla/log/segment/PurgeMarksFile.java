@@ -1,12 +1,12 @@
 package io.flotilla.log.segment;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.model.PurgeMarks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,6 @@ public final class PurgeMarksFile {
     public static final String NAME = "purge.marks";
 
     private static final int MARKS_BYTES = 2 * Long.BYTES;
-    private static final int FILE_BYTES = MARKS_BYTES + Integer.BYTES;
 
     private PurgeMarksFile() {}
 
@@ -27,22 +26,14 @@ public final class PurgeMarksFile {
         if (!files.exists(file)) {
             return PurgeMarks.NONE;
         }
-        ByteBuffer bytes = ByteBuffer.wrap(SmallFiles.read(files, file));
-        boolean intact = bytes.capacity() == FILE_BYTES && bytes.getInt(MARKS_BYTES) == checksum(bytes);
-        return intact ? new PurgeMarks(bytes.getLong(), bytes.getLong()) : null;
+        ByteBuffer fields = Checksum.fromRecord(SmallFiles.read(files, file), MARKS_BYTES);
+        return fields == null ? null : new PurgeMarks(fields.getLong(), fields.getLong());
     }
 
     /** Replaces the file durably. */
     static void write(FileSystem files, Path directory, PurgeMarks marks) throws IOException {
-        ByteBuffer bytes =
-                ByteBuffer.allocate(FILE_BYTES).putLong(marks.purgedIndex()).putLong(marks.cleanedIndex());
-        SmallFiles.replace(
-                files, directory.resolve(NAME), bytes.putInt(checksum(bytes)).flip());
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(0, MARKS_BYTES));
-        return (int) crc.getValue();
+        ByteBuffer fields =
+                ByteBuffer.allocate(MARKS_BYTES).putLong(marks.purgedIndex()).putLong(marks.cleanedIndex());
+        SmallFiles.replace(files, directory.resolve(NAME), Checksum.toRecord(fields.flip()));
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier.backup;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,8 +135,6 @@ public final class Folders {
     }
 
     private static int crcOf(ByteBuf whole) {
-        CRC32C crc = new CRC32C();
-        crc.update(whole.nioBuffer(CHECKED_FROM, whole.writerIndex() - CHECKED_FROM));
-        return (int) crc.getValue();
+        return Checksum.of(whole.nioBuffer(CHECKED_FROM, whole.writerIndex() - CHECKED_FROM));
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.log.remote.format;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -30,7 +31,7 @@ public final class EmptyObject {
                 0,
                 out.readableBytes(),
                 RecordBatch.NO_TIMESTAMP,
-                ObjectIndex.crcOf(out.nioBuffer()));
+                Checksum.of(out.nioBuffer()));
         byte[] index = new ObjectIndex(
                         origin.topicId(),
                         origin.partition(),

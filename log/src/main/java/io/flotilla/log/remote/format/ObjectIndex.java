@@ -1,5 +1,6 @@
 package io.flotilla.log.remote.format;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.remote.EpochStart;
 import io.netty.buffer.ByteBuf;
@@ -9,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * The end of an object: everything a reader needs besides the batches. Immutable.
@@ -95,7 +95,7 @@ public record ObjectIndex(
             out.writeLong(each.producerId()).writeLong(each.firstOffset()).writeLong(each.markerOffset());
         }
         out.writeInt(out.writerIndex() + TRAILER_BYTES).writeShort(VERSION);
-        out.writeInt(crcOf(out.nioBuffer())).writeInt(MAGIC);
+        out.writeInt(Checksum.of(out.nioBuffer())).writeInt(MAGIC);
         return ByteBufUtil.getBytes(out);
     }
 
@@ -111,7 +111,7 @@ public record ObjectIndex(
         int length = lengthFrom(key, bytes);
         ByteBuf in = Unpooled.wrappedBuffer(bytes);
         int covered = in.readableBytes() - CRC_AND_MAGIC_BYTES;
-        if (length != in.readableBytes() || in.getInt(covered) != crcOf(in.nioBuffer(0, covered))) {
+        if (length != in.readableBytes() || in.getInt(covered) != Checksum.of(in.nioBuffer(0, covered))) {
             throw new CorruptObjectException(key, "has an index that fails its CRC");
         }
         short version = in.getShort(covered - Short.BYTES);
@@ -151,11 +151,5 @@ public record ObjectIndex(
             aborted.add(new AbortedTransaction(in.readLong(), in.readLong(), in.readLong()));
         }
         return new ObjectIndex(topicId, partition, blocks, epochs, aborted);
-    }
-
-    static int crcOf(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

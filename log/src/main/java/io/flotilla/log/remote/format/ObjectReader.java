@@ -1,5 +1,6 @@
 package io.flotilla.log.remote.format;
 
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -62,7 +63,7 @@ public final class ObjectReader {
         ByteBuffer bytes =
                 get(key, start, Math.toIntExact(blocks.get(blocks.size() - 1).endPosition() - start));
         for (Block block : blocks) {
-            if (ObjectIndex.crcOf(bytes.slice((int) (block.position() - start), block.length())) != block.crc()) {
+            if (Checksum.of(bytes.slice((int) (block.position() - start), block.length())) != block.crc()) {
                 throw new CorruptObjectException(
                         key, "fails its CRC at offsets " + block.baseOffset() + " to " + (block.endOffset() - 1));
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.log.Batches;
+import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.index.AbortedTransaction;
@@ -130,7 +131,7 @@ class ObjectFormatTest {
 
         ByteBuffer index = store.get(object.key(), object.size() - object.indexBytes(), object.indexBytes());
         int crcAt = index.limit() - 8;
-        index.putShort(crcAt - 2, (short) 2).putInt(crcAt, ObjectIndex.crcOf(index.slice(0, crcAt)));
+        index.putShort(crcAt - 2, (short) 2).putInt(crcAt, Checksum.of(index.slice(0, crcAt)));
         assertThatThrownBy(() -> ObjectIndex.decode("key", index)).hasMessageContaining("format version 2");
     }
 
