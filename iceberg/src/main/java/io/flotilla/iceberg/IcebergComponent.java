@@ -148,8 +148,12 @@ final class IcebergComponent implements Component {
     }
 
     @Override
+    public List<PeriodicTask> tasks() {
+        return List.of(leadership);
+    }
+
+    @Override
     public CompletableFuture<Void> stop() {
-        leadership.stop();
         return CompletableFuture.runAsync(
                 () -> {
                     stopped = true;

@@ -234,8 +234,12 @@ final class RegistryComponent implements Component {
     }
 
     @Override
+    public List<PeriodicTask> tasks() {
+        return List.of(following);
+    }
+
+    @Override
     public CompletableFuture<Void> stop() {
-        following.stop();
         HttpServer started = server;
         return started == null
                 ? completedFuture(null)

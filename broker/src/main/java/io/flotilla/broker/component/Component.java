@@ -1,6 +1,7 @@
 package io.flotilla.broker.component;
 
 import io.flotilla.broker.coordinator.ReplicaListener;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
@@ -81,8 +82,13 @@ public interface Component {
         return null;
     }
 
+    /** The tasks that the broker stops just before it calls {@link #stop}. The component starts each itself. On the metadata loop. */
+    default List<PeriodicTask> tasks() {
+        return List.of();
+    }
+
     /**
-     * Stops background work and releases resources. Runs on the metadata loop, also if {@link #start} failed or never ran.
+     * Stops other background work and releases resources. Runs on the metadata loop, also if {@link #start} failed or never ran.
      *
      * @return completes on any thread; the components listed before this one keep running until then
      */

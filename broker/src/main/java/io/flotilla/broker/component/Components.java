@@ -2,6 +2,7 @@ package io.flotilla.broker.component;
 
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
@@ -121,7 +122,7 @@ public final class Components implements Component {
         CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
         for (int i = all.size() - 1; i >= 0; i--) {
             Component component = all.get(i);
-            stopped = stopped.thenComposeAsync(previous -> component.stop(), loop)
+            stopped = stopped.thenComposeAsync(previous -> stop(component), loop)
                     .exceptionally(failure -> {
                         LOG.error(
                                 "{} failed to stop cleanly",
@@ -131,5 +132,10 @@ public final class Components implements Component {
                     });
         }
         return stopped;
+    }
+
+    private static CompletableFuture<Void> stop(Component component) {
+        component.tasks().forEach(PeriodicTask::stop);
+        return component.stop();
     }
 }

@@ -52,14 +52,9 @@ public final class MetadataSnapshotter {
         this.task = PeriodicTask.adaptive(loop, POLL_MS, this::poll);
     }
 
-    /** Starts to poll. Any thread. */
-    public void start() {
-        task.start();
-    }
-
-    /** Stops polling. Any thread. */
-    public void stop() {
-        task.stop();
+    /** The task that polls, for the caller to start and stop. */
+    public PeriodicTask task() {
+        return task;
     }
 
     private CompletionStage<Long> poll() {

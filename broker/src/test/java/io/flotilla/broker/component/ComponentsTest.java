@@ -3,6 +3,7 @@ package io.flotilla.broker.component;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
+import io.flotilla.broker.env.PeriodicTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ class ComponentsTest {
         private final String name;
         private CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
         private String problem;
+        private List<PeriodicTask> tasks = List.of();
 
         Feature(String name) {
             this.name = name;
@@ -30,6 +32,11 @@ class ComponentsTest {
         @Override
         public String readinessProblem() {
             return problem;
+        }
+
+        @Override
+        public List<PeriodicTask> tasks() {
+            return tasks;
         }
 
         @Override
@@ -56,6 +63,25 @@ class ComponentsTest {
         listener.stopped.complete(null);
         loop.run();
         assertThat(events).endsWith("stop storage");
+        assertThat(stopped).isCompleted();
+    }
+
+    @Test
+    void aTaskRunsUntilItsComponentBeginsToStop() {
+        for (Feature feature : List.of(storage, listener)) {
+            feature.tasks = List.of(PeriodicTask.every(loop, 100, () -> events.add("poll " + feature.name)));
+            feature.tasks.forEach(PeriodicTask::start);
+        }
+        listener.stopped = new CompletableFuture<>();
+
+        CompletableFuture<Void> stopped = components.stop();
+        loop.run();
+        loop.advance(100);
+        listener.stopped.complete(null);
+        loop.run();
+        loop.advance(1_000);
+
+        assertThat(events).containsExactly("stop listener", "poll storage", "stop storage");
         assertThat(stopped).isCompleted();
     }
 

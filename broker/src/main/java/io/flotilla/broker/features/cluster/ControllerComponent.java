@@ -103,7 +103,7 @@ public final class ControllerComponent implements Component {
     @Override
     public void start() {
         featureUpgrades.start();
-        snapshotter.start();
+        snapshotter.task().start();
     }
 
     /** Raises the levels when the last obstacle went without a registration, as when an old broker is unregistered. */
@@ -125,10 +125,8 @@ public final class ControllerComponent implements Component {
     }
 
     @Override
-    public CompletableFuture<Void> stop() {
-        featureUpgrades.stop();
-        snapshotter.stop();
-        return CompletableFuture.completedFuture(null);
+    public List<PeriodicTask> tasks() {
+        return List.of(featureUpgrades, snapshotter.task());
     }
 
     @Override

@@ -21,7 +21,6 @@ import io.flotilla.wire.format.FormatGate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -114,9 +113,7 @@ public final class FitnessComponent implements Component {
     }
 
     @Override
-    public CompletableFuture<Void> stop() {
-        polls.stop();
-        checks.stop();
-        return CompletableFuture.completedFuture(null);
+    public List<PeriodicTask> tasks() {
+        return List.of(polls, checks);
     }
 }

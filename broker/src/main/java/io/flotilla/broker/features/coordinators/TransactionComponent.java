@@ -207,9 +207,7 @@ public final class TransactionComponent implements Component {
     }
 
     @Override
-    public CompletableFuture<Void> stop() {
-        hangingCheck.stop();
-        idRefills.stop();
-        return CompletableFuture.completedFuture(null);
+    public List<PeriodicTask> tasks() {
+        return List.of(hangingCheck, idRefills);
     }
 }

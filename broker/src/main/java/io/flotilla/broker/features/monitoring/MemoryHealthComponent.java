@@ -10,7 +10,6 @@ import io.flotilla.broker.monitor.DescribeMemoryHandler;
 import io.flotilla.broker.monitor.MemoryHealth;
 import io.flotilla.broker.request.Handler;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /** Reports full memory pools in the health check, the metrics and the log. */
@@ -51,8 +50,7 @@ public final class MemoryHealthComponent implements Component {
     }
 
     @Override
-    public CompletableFuture<Void> stop() {
-        check.stop();
-        return CompletableFuture.completedFuture(null);
+    public List<PeriodicTask> tasks() {
+        return List.of(check);
     }
 }

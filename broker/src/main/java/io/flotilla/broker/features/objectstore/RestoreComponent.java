@@ -106,10 +106,14 @@ public final class RestoreComponent implements Component {
     }
 
     @Override
+    public List<PeriodicTask> tasks() {
+        return List.of(forgetting);
+    }
+
+    @Override
     public CompletableFuture<Void> stop() {
         if (state != null) {
             state.stop();
-            forgetting.stop();
         }
         return CompletableFuture.completedFuture(null);
     }

@@ -165,8 +165,7 @@ public final class InSyncComponent implements Component {
     }
 
     @Override
-    public CompletableFuture<Void> stop() {
-        poll.stop();
-        return CompletableFuture.completedFuture(null);
+    public List<PeriodicTask> tasks() {
+        return List.of(poll);
     }
 }

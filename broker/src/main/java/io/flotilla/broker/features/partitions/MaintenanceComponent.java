@@ -17,6 +17,7 @@ import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.PartitionReaders;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -92,8 +93,12 @@ public final class MaintenanceComponent implements Component {
     }
 
     @Override
+    public List<PeriodicTask> tasks() {
+        return List.of(retention);
+    }
+
+    @Override
     public CompletableFuture<Void> stop() {
-        retention.stop();
         cleaner.stop();
         return scrubber.stop();
     }

@@ -137,8 +137,12 @@ public final class ReplicaComponent implements Component {
     }
 
     @Override
+    public List<PeriodicTask> tasks() {
+        return List.of(trendSamples);
+    }
+
+    @Override
     public CompletableFuture<Void> stop() {
-        trendSamples.stop();
         restoreRecovery.stop();
         // A full disk must not keep the broker from stopping.
         PeriodicTask abandonFullDisks =
