@@ -46,6 +46,7 @@ import io.flotilla.broker.features.partitions.MaintenanceComponent;
 import io.flotilla.broker.features.partitions.RecordsComponent;
 import io.flotilla.broker.features.partitions.ReplicaComponent;
 import io.flotilla.broker.fitness.Fitness;
+import io.flotilla.broker.lag.CommitReader;
 import io.flotilla.broker.lag.ExpiredRecords;
 import io.flotilla.broker.lifecycle.LogDirectories;
 import io.flotilla.broker.lifecycle.Replicas;
@@ -152,7 +153,8 @@ public final class Broker {
         all.add(new BalanceComponent(parts, controller.leader(), fitness.candidates(), stopBegun::get));
         all.add(new QuotaComponent(parts));
         ExpiredRecords expired = new ExpiredRecords(parts.metadata(), environment.clock());
-        all.add(new MaintenanceComponent(parts, expired));
+        CommitReader commits = new CommitReader(groups.coordinators(), shareState.offsets(), parts.metadata(), loop);
+        all.add(new MaintenanceComponent(parts, commits, expired));
         TierComponent tier = new TierComponent(parts, controller.leader());
         all.add(tier);
         RestoreComponent restore = new RestoreComponent(
@@ -172,8 +174,7 @@ public final class Broker {
                 environment.scheduler().blocking(),
                 parts.metadata()::image,
                 parts.replicas());
-        all.add(new MetricsComponent(
-                parts, groups, shareState.offsets(), share.partitions(), mirrors.series(), tables, expired));
+        all.add(new MetricsComponent(parts, groups, commits, share.partitions(), mirrors.series(), tables, expired));
         all.addAll(optional.create(parts, authentication.authenticators(), tables));
         all.add(listener);
         return all;

@@ -12,7 +12,6 @@ import io.flotilla.broker.lag.ExpiredRecords;
 import io.flotilla.broker.lag.GroupCounts;
 import io.flotilla.broker.lag.GroupLag;
 import io.flotilla.broker.lag.LagProbe;
-import io.flotilla.broker.lag.ListReadersHandler;
 import io.flotilla.broker.lag.MeasureLagHandler;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.SeriesSource;
@@ -21,7 +20,6 @@ import io.flotilla.broker.monitor.PartitionHealth;
 import io.flotilla.broker.monitor.TopicSeries;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.share.SharePartitions;
-import io.flotilla.broker.sharestate.ShareOffsets;
 import io.flotilla.broker.table.DescribeTablesHandler;
 import io.flotilla.broker.table.TableSeries;
 import io.flotilla.broker.table.Tables;
@@ -35,13 +33,12 @@ public final class MetricsComponent implements Component {
     private final SharePartitions shares;
     private final Tables tables;
     private final ExpiredRecords expired;
-    private final CommitReader commits;
     private final DescribeQueueHandler describeQueue;
 
     public MetricsComponent(
             BrokerParts parts,
             GroupComponent groups,
-            ShareOffsets shareOffsets,
+            CommitReader commits,
             SharePartitions shares,
             SeriesSource mirrors,
             Tables tables,
@@ -53,7 +50,6 @@ public final class MetricsComponent implements Component {
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
         EventLoop loop = parts.metadataLoop();
         LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
-        this.commits = new CommitReader(groups.coordinators(), shareOffsets, parts.metadata(), loop);
         this.describeQueue =
                 new DescribeQueueHandler(commits, probe, parts.environment().clock());
 
@@ -78,7 +74,6 @@ public final class MetricsComponent implements Component {
         return List.of(
                 new MeasureLagHandler(parts.replicas(), shares),
                 describeQueue,
-                new ListReadersHandler(commits, parts.environment().clock()),
                 new DescribeExpiredHandler(expired),
                 new DescribeTablesHandler(tables),
                 new DescribeTrafficHandler(

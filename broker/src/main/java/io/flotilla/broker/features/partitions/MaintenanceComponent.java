@@ -9,7 +9,9 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
+import io.flotilla.broker.lag.CommitReader;
 import io.flotilla.broker.lag.ExpiredRecords;
+import io.flotilla.broker.lag.ListReadersHandler;
 import io.flotilla.broker.lag.ReaderSurvey;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.maintenance.Cleaner;
@@ -17,6 +19,7 @@ import io.flotilla.broker.maintenance.Scrubber;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.PartitionReaders;
+import io.flotilla.broker.request.Handler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,16 +36,18 @@ public final class MaintenanceComponent implements Component {
     private static final long MAX_SCRUB_PASS_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
     private final BrokerConfig config;
+    private final ListReadersHandler listReaders;
     private final PeriodicTask retention;
     private final Scrubber scrubber;
     private final Cleaner cleaner;
 
-    public MaintenanceComponent(BrokerParts parts, ExpiredRecords expired) {
+    public MaintenanceComponent(BrokerParts parts, CommitReader commits, ExpiredRecords expired) {
         this.config = parts.config();
         Environment environment = parts.environment();
         EventLoop loop = parts.metadataLoop();
         Replicas replicas = parts.replicas();
         Metrics metrics = parts.metrics();
+        this.listReaders = new ListReadersHandler(commits, environment.clock());
         PartitionReaders readers =
                 new ReaderSurvey(parts.view(), parts.controller(), loop, environment.clock(), expired);
         this.retention = PeriodicTask.every(
@@ -81,6 +86,11 @@ public final class MaintenanceComponent implements Component {
                     + " flotilla cluster config unset log.cleanup.paused");
         }
         parts.replicas().enforceRetention(readers);
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return List.of(listReaders);
     }
 
     @Override
