@@ -221,6 +221,10 @@ class WallsTest {
                             && Stream.of(ReplicaView.class.getMethods())
                                     .noneMatch(method -> method.getName().equals(access.getName()))));
 
+    /** The override in {@link Replica} returns the whole log directory. */
+    private static final ArchRule DIRECTORY_IS_HIDDEN =
+            noClasses().that(not(LOG_OWNERS)).should().callMethod(Replica.class, "directory");
+
     /** A role in a field would escape the check of the loop. */
     private static final ArchRule ROLES_ARE_NOT_KEPT = noFields()
             .that()
@@ -239,13 +243,17 @@ class WallsTest {
 
     @Test
     void featuresUseAReplicaThroughItsRoles() {
-        List.of(CORE_IS_HIDDEN, LOG_IS_HIDDEN, REPLICA_IS_HIDDEN, ROLES_ARE_NOT_KEPT)
+        List.of(CORE_IS_HIDDEN, LOG_IS_HIDDEN, REPLICA_IS_HIDDEN, DIRECTORY_IS_HIDDEN, ROLES_ARE_NOT_KEPT)
                 .forEach(rule -> rule.check(PRODUCT));
     }
 
     record OffendingFeature(Replica replica, QuorumView kept) {
         long uncommittedEntries() {
             return replica.log().lastIndex() - replica.group().core().commitIndex();
+        }
+
+        void abandonDirectory() {
+            replica.directory().abandon();
         }
     }
 
@@ -257,6 +265,7 @@ class WallsTest {
         assertThatThrownBy(() -> LOG_IS_HIDDEN.check(offender))
                 .hasMessageContainingAll("PartitionLog.lastIndex()", "RaftGroup.core()");
         assertThatThrownBy(() -> REPLICA_IS_HIDDEN.check(offender)).hasMessageContaining("Replica.log()");
+        assertThatThrownBy(() -> DIRECTORY_IS_HIDDEN.check(offender)).hasMessageContaining("Replica.directory()");
         assertThatThrownBy(() -> ROLES_ARE_NOT_KEPT.check(offender)).hasMessageContaining("OffendingFeature.kept");
     }
 

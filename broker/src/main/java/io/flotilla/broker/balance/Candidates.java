@@ -9,7 +9,7 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.LeaderTransfer;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.DirectoryView;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
@@ -72,7 +72,7 @@ public final class Candidates {
         TopicInfo topic = metadata.image().topic(partition.topicId());
         ReplicaView own = replicas.get(partition);
         if (broker == nodeId && own != null) {
-            LogDirectory directory = own.directory();
+            DirectoryView directory = own.directory();
             long usableBytes = directory.isHanging() ? 0 : directory.lastFreeSpace();
             return CompletableFuture.completedFuture(
                     grade(usableBytes, fitness.verdict().in(directory).isFit()));

@@ -1,6 +1,6 @@
 package io.flotilla.broker.fitness;
 
-import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.DirectoryView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +17,11 @@ public record Problem(Reason reason, @Nullable String directory, String detail, 
     }
 
     /** A current problem of one log directory; {@code predicate} completes a sentence about it. */
-    public static Problem of(Reason reason, LogDirectory directory, String predicate) {
+    public static Problem of(Reason reason, DirectoryView directory, String predicate) {
         return new Problem(reason, pathOf(directory), "log directory " + directory.path() + " " + predicate, false);
     }
 
-    static String pathOf(LogDirectory directory) {
+    static String pathOf(DirectoryView directory) {
         return directory.path().toAbsolutePath().toString();
     }
 }

@@ -1,6 +1,6 @@
 package io.flotilla.broker.fitness;
 
-import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.DirectoryView;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -21,7 +21,7 @@ public record Verdict(List<Problem> problems) {
     }
 
     /** The verdict on the replicas in one of this broker's log directories. */
-    public Verdict in(LogDirectory directory) {
+    public Verdict in(DirectoryView directory) {
         return isFit() ? this : in(Problem.pathOf(directory));
     }
 

@@ -59,6 +59,11 @@ public final class ReplicaMoves {
      */
     public record Future(PartitionId id, LogDirectory directory, long bytes) {}
 
+    /** Resumes the plan that is stored next to the cluster metadata. */
+    public void resume() {
+        resume(replicas.metadata().directory());
+    }
+
     /**
      * Goes on with what the last process was asked for and did not do. Once {@link Replicas} has seen an image. Any thread.
      *

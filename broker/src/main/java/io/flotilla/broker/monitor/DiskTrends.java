@@ -3,7 +3,7 @@ package io.flotilla.broker.monitor;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.log.dir.LogDirectory;
+import io.flotilla.log.dir.DirectoryView;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.DiskTrend;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.TopicGrowth;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ public final class DiskTrends {
 
     private record Usage(long freeBytes, Map<String, Long> topicBytes) {}
 
-    private record Sample(long nanos, Map<LogDirectory, Usage> directories) {}
+    private record Sample(long nanos, Map<DirectoryView, Usage> directories) {}
 
     private final Replicas replicas;
     private final Clock clock;
@@ -71,7 +71,7 @@ public final class DiskTrends {
                 .toList();
     }
 
-    private DiskTrend trend(LogDirectory directory, long windowMs, Usage before, Usage now) {
+    private DiskTrend trend(DirectoryView directory, long windowMs, Usage before, Usage now) {
         List<TopicGrowth> growing = now.topicBytes().entrySet().stream()
                 .map(topic -> new TopicGrowth(
                         topic.getKey(), topic.getValue() - before.topicBytes().getOrDefault(topic.getKey(), 0L)))
@@ -88,7 +88,7 @@ public final class DiskTrends {
     }
 
     private Sample sample() {
-        Map<LogDirectory, Usage> usages = new LinkedHashMap<>();
+        Map<DirectoryView, Usage> usages = new LinkedHashMap<>();
         replicas.directories()
                 .working()
                 .forEach(directory -> usages.put(directory, new Usage(directory.lastFreeSpace(), new HashMap<>())));

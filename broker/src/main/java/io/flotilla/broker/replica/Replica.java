@@ -110,6 +110,12 @@ public final class Replica extends ReplicaView {
         configure(config);
     }
 
+    /** The whole directory, for the packages that open, move and repair logs. */
+    @Override
+    public LogDirectory directory() {
+        return directory;
+    }
+
     /** Takes part in its group from now on. */
     public void start(
             RaftOptions options,

@@ -10,6 +10,7 @@ import io.flotilla.broker.replica.report.TopicTraffic;
 import io.flotilla.log.LogOffsets;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.StoredRecords;
+import io.flotilla.log.dir.DirectoryView;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.Damage;
 import io.flotilla.raft.core.QuorumView;
@@ -239,7 +240,7 @@ public abstract class ReplicaView implements LedPartition {
     }
 
     /** Where the log lies. */
-    public final LogDirectory directory() {
+    public DirectoryView directory() {
         return directory;
     }
 

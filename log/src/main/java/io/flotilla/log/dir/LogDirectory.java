@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Methods block unless they say otherwise.
  */
-public final class LogDirectory {
+public final class LogDirectory implements DirectoryView {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
     /** Syncs in flight at a time; measured on small disks, more gain nothing. */
     private static final int CONCURRENT_SYNCS = 16;
@@ -202,6 +202,7 @@ public final class LogDirectory {
         return blocking;
     }
 
+    @Override
     public Path path() {
         return path;
     }
@@ -300,6 +301,7 @@ public final class LogDirectory {
     }
 
     /** Bytes that could still be written when {@link #upkeep} last looked. Does not block. */
+    @Override
     public long lastFreeSpace() {
         return space.free();
     }
@@ -338,6 +340,7 @@ public final class LogDirectory {
     }
 
     /** Whether no records should be appended that users can send again later. Does not block. */
+    @Override
     public boolean isShortOfSpace() {
         return space.isShort();
     }
@@ -360,6 +363,7 @@ public final class LogDirectory {
     }
 
     /** Whether something is to be written here, and nothing has been for a long time. Does not block. */
+    @Override
     public boolean isHanging() {
         return flusher.isHanging();
     }
@@ -375,6 +379,7 @@ public final class LogDirectory {
     }
 
     /** The pace for work on this disk that no client waits for. Does not block. */
+    @Override
     public BackgroundPace background() {
         return background;
     }
@@ -385,6 +390,7 @@ public final class LogDirectory {
     }
 
     /** Why this directory takes no more writes, or null. Does not block. */
+    @Override
     public LogFailure failure() {
         return flusher.failure();
     }

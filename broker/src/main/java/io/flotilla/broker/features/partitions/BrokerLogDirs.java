@@ -7,6 +7,7 @@ import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.upkeep.Slices;
+import io.flotilla.log.dir.DirectoryView;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class BrokerLogDirs implements LogDirs {
     }
 
     /** A replica, or the copy of one, and where it lies. */
-    private record Placed(LogDirectory directory, ReplicaSize size) {}
+    private record Placed(DirectoryView directory, ReplicaSize size) {}
 
     @Override
     public CompletableFuture<List<LogDir>> describe(Set<PartitionId> partitions) {

@@ -127,7 +127,7 @@ public final class LogDirComponent implements Component {
     @Override
     public void metadataLoaded() {
         metadataLoaded = true;
-        moves.resume(parts.metadataReplica().directory());
+        moves.resume();
     }
 
     /** Upkeep continues meanwhile: it retries the writes that a full disk has stalled. */
