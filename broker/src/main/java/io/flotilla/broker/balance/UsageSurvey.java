@@ -4,16 +4,15 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** Asks all living brokers for the sizes of their disks and replicas, one survey at a time. On one loop. */
@@ -33,9 +32,11 @@ public final class UsageSurvey {
     private static final DescribeLogDirsRequest DISKS_ONLY =
             DescribeLogDirsRequest.builder().topics(List.of()).build();
 
-    /** Sends a request to a broker, which may be this one. */
-    public interface Ask
-            extends BiFunction<Integer, DescribeLogDirsRequest, CompletableFuture<DescribeLogDirsResponse>> {}
+    /** Asks brokers as {@code ControllerClient.askAll} does. */
+    public interface Ask {
+        CompletableFuture<SortedMap<Integer, DescribeLogDirsResponse>> all(
+                Collection<Integer> brokers, ApiKey api, DescribeLogDirsRequest request, long timeoutMs);
+    }
 
     private final EventLoop loop;
     private final Clock clock;
@@ -66,7 +67,7 @@ public final class UsageSurvey {
             asked = alive;
             askedNanos = now;
             checkedNanos = now;
-            latest = askAll(alive, EVERYTHING).thenApplyAsync(answers -> before.next(now, answers), blocking);
+            latest = ask.all(alive, ApiKey.DESCRIBE_LOG_DIRS, EVERYTHING, TIMEOUT_MS).thenApplyAsync(answers -> before.next(now, answers), blocking);
         }
         return latest;
     }
@@ -82,24 +83,11 @@ public final class UsageSurvey {
             return latest;
         }
         checkedNanos = now;
-        return askAll(asked, DISKS_ONLY)
+        return ask.all(asked, ApiKey.DESCRIBE_LOG_DIRS, DISKS_ONLY, TIMEOUT_MS)
                 .thenComposeAsync(disks -> last.hasDisksLike(disks) ? latest : get(maxAgeMs), loop);
     }
 
     private List<Integer> alive() {
         return view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
-    }
-
-    private CompletableFuture<Map<Integer, DescribeLogDirsResponse>> askAll(
-            List<Integer> brokers, DescribeLogDirsRequest request) {
-        Map<Integer, DescribeLogDirsResponse> answers = new TreeMap<>();
-        List<CompletableFuture<Void>> calls = new ArrayList<>();
-        for (int broker : brokers) {
-            calls.add(ask.apply(broker, request).thenAcceptAsync(answer -> answers.put(broker, answer), loop));
-        }
-        CompletableFuture<Boolean> ended =
-                CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).handle((all, failure) -> true);
-        loop.schedule(() -> ended.complete(false), TIMEOUT_MS);
-        return ended.thenApplyAsync(inTime -> new TreeMap<>(answers), loop);
     }
 }

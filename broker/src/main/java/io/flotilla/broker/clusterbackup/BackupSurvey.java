@@ -3,7 +3,6 @@ package io.flotilla.broker.clusterbackup;
 import io.flotilla.broker.clusterbackup.UnsavedRecords.Range;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.read.ConfigLayers;
-import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
@@ -13,8 +12,8 @@ import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,19 +27,12 @@ record BackupSurvey(BackupContext context, ControllerClient brokers) {
             return CompletableFuture.completedFuture(UnsavedRecords.NONE);
         }
         long askedMs = context.tier().elapsedMs();
-        return Futures.gather(image.brokers().keySet(), this::ask)
-                .thenApplyAsync(answers -> combine(answers, askedMs), context.loop());
+        DescribeBackupRequest request = DescribeBackupRequest.builder().onlyConfirmed(true).build();
+        return brokers.<DescribeBackupResponse>askAll(image.brokers().keySet(), ApiKey.DESCRIBE_BACKUP, request, ControllerClient.TIMEOUT_MS)
+                .thenApplyAsync(answers -> combine(answers.values(), askedMs), context.loop());
     }
 
-    private CompletableFuture<DescribeBackupResponse> ask(int broker) {
-        return brokers.<DescribeBackupResponse>askBroker(
-                        broker,
-                        ApiKey.DESCRIBE_BACKUP,
-                        DescribeBackupRequest.builder().onlyConfirmed(true).build())
-                .exceptionally(unreachable -> DescribeBackupResponse.builder().build());
-    }
-
-    private UnsavedRecords combine(List<DescribeBackupResponse> answers, long askedMs) {
+    private UnsavedRecords combine(Collection<DescribeBackupResponse> answers, long askedMs) {
         // A leader and its successor may both answer.
         Map<PartitionId, Range> ranges = new HashMap<>();
         for (DescribeBackupResponse answer : answers) {
@@ -69,7 +61,7 @@ record BackupSurvey(BackupContext context, ControllerClient brokers) {
     }
 
     /** Records return only with their topic's definition. Its saver reports no offsets, so this range is in monotonic time. */
-    private Range unsavedMetadata(List<DescribeBackupResponse> answers, long askedMs) {
+    private Range unsavedMetadata(Collection<DescribeBackupResponse> answers, long askedMs) {
         long lagMs = answers.stream()
                 .mapToLong(DescribeBackupResponse::clusterLagMs)
                 .max()

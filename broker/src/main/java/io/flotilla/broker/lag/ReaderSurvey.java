@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.LogThrottle;
+import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.ClusterView;
@@ -17,6 +18,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListReadersRequest;
 import io.flotilla.wire.message.ListReadersResponse;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,17 +116,10 @@ public final class ReaderSurvey implements PartitionReaders {
                                 each.replica().id().partition(),
                                 each.dueOffset()))
                         .toList());
-        CompletableFuture<List<ListReadersResponse>> responses = Futures.gather(
-                view.aliveBrokers(view.image()),
-                broker -> Futures.orElse(
-                        brokers.askBroker(broker.id(), ApiKey.LIST_READERS, request),
-                        ListReadersResponse.builder()
-                                .errorCode(ErrorCode.REQUEST_TIMED_OUT.code())
-                                .build(),
-                        loop,
-                        TIMEOUT_MS));
-        Futures.then(responses, loop, all -> {
-            if (all.stream().anyMatch(response -> response.errorCode() != ErrorCode.NONE.code())
+        List<Integer> alive = view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
+        Futures.then(brokers.<ListReadersResponse>askAll(alive, ApiKey.LIST_READERS, request, TIMEOUT_MS), loop, responses -> {
+            Collection<ListReadersResponse> all = responses.values();
+            if (all.size() < alive.size() || all.stream().anyMatch(response -> response.errorCode() != ErrorCode.NONE.code())
                     || lacksLeader(TopicNames.CONSUMER_OFFSETS)
                     || lacksLeader(TopicNames.SHARE_GROUP_STATE)) {
                 questions.forEach(this::warnOfUnknownReaders);

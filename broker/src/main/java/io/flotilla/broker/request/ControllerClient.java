@@ -1,6 +1,7 @@
 package io.flotilla.broker.request;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metadata.leaders.LeaderTable.Leader;
@@ -11,12 +12,17 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import java.util.Collection;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** This broker's own requests to the metadata leader: answered by the handler here when that is this broker. Thread-safe. */
 public final class ControllerClient implements ControllerChannel {
-    private static final long TIMEOUT_MS = 10_000;
+    /** How long a request to another broker may take. */
+    public static final long TIMEOUT_MS = 10_000;
 
     private final int nodeId;
     private final Supplier<? extends Collection<Integer>> brokers;
@@ -72,6 +78,22 @@ public final class ControllerClient implements ControllerChannel {
             return peers.call(brokerId, api, api.highestVersion(), request, TIMEOUT_MS);
         }
         return askHere(api, request);
+    }
+
+    /**
+     * Sends a request to several brokers at once. Completes on any thread within {@code timeoutMs}, and never fails.
+     *
+     * @return the responses by broker id, without the brokers that failed or took longer
+     */
+    public <R extends ApiMessage> CompletableFuture<SortedMap<Integer, R>> askAll(
+            Collection<Integer> brokerIds, ApiKey api, ApiMessage request, long timeoutMs) {
+        Map<Integer, R> responses = new ConcurrentHashMap<>();
+        return Futures.gather(brokerIds, id -> {
+                    CompletableFuture<Void> answered =
+                            this.<R>askBroker(id, api, request).thenAccept(response -> responses.put(id, response));
+                    return Futures.orElse(answered, null, loop, timeoutMs);
+                })
+                .thenApply(ended -> new TreeMap<>(responses));
     }
 
     @SuppressWarnings("unchecked") // an API's handler answers with that API's response

@@ -14,6 +14,9 @@ import io.flotilla.wire.message.DescribeLogDirsResponse.LogDir;
 import io.flotilla.wire.message.DescribeLogDirsResponse.Partition;
 import io.flotilla.wire.message.DescribeLogDirsResponse.Topic;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,7 +29,7 @@ class UsageSurveyTest {
     private final TestLoop loop = new TestLoop();
     private final ClusterView view =
             new ClusterView(new BrokerInfo(1, "self", 9092, null), new TestMetadata(), new Leaders(), new Alone());
-    private final UsageSurvey survey = new UsageSurvey(loop, loop, loop, view, (broker, request) -> answer(request));
+    private final UsageSurvey survey = new UsageSurvey(loop, loop, loop, view, (brokers, api, request, timeoutMs) -> answer(request));
     private long freeBytes = DISK_BYTES / 2;
 
     private static final class Alone implements Liveness {
@@ -41,13 +44,13 @@ class UsageSurveyTest {
         }
     }
 
-    private CompletableFuture<DescribeLogDirsResponse> answer(DescribeLogDirsRequest request) {
+    private CompletableFuture<SortedMap<Integer, DescribeLogDirsResponse>> answer(DescribeLogDirsRequest request) {
         List<Partition> partitions = IntStream.range(0, request.topics() == null ? 5_000 : 0)
                 .mapToObj(index -> new Partition(index, 1, 0, false))
                 .toList();
         LogDir directory = new LogDir(
                 (short) 0, "/data", List.of(new Topic("t", partitions)), DISK_BYTES, freeBytes, false, false, 0, 0, 0);
-        return CompletableFuture.completedFuture(new DescribeLogDirsResponse(0, (short) 0, List.of(directory)));
+        return CompletableFuture.completedFuture(new TreeMap<>(Map.of(1, new DescribeLogDirsResponse(0, (short) 0, List.of(directory)))));
     }
 
     private Usage usageAfter(long ms) {

@@ -20,7 +20,6 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.request.Handler;
-import io.flotilla.wire.frame.ApiKey;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -59,8 +58,7 @@ public final class BalanceComponent implements Component {
         Clock clock = parts.environment().clock();
         Executor blocking = parts.environment().scheduler().blocking();
         UsageSurvey survey = new UsageSurvey(
-                parts.metadataLoop(), clock, blocking, parts.view(), (broker, request) -> parts.controller()
-                        .askBroker(broker, ApiKey.DESCRIBE_LOG_DIRS, request));
+                parts.metadataLoop(), clock, blocking, parts.view(), parts.controller()::askAll);
         return new Observer(
                 parts.view(),
                 parts.fitness(),
