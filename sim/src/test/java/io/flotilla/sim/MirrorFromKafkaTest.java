@@ -178,6 +178,17 @@ class MirrorFromKafkaTest extends MirrorScenario {
     }
 
     @Test
+    void aBatchThatOverlapsTheCopyIsADivergenceEvenInTheSameEpoch() {
+        source.append(plain("a"));
+        source.append(plain("b"));
+        mirrorUpTo(2);
+
+        source.end = 1;
+        source.append(plain("B", "C"));
+        assertStopped("diverged", "0=a", "1=b");
+    }
+
+    @Test
     @Tag("full")
     void neitherAnotherClusterNorAnotherTopicAddsOrDeletesAnything() {
         source.append(plain("a"));
