@@ -1,14 +1,12 @@
 package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.check.Partition;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimWorld;
-import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -44,16 +42,6 @@ class SteeringTest {
         start();
         cut(outgoing, incoming);
         awaitNewLeader("orders");
-    }
-
-    @Test
-    void theSimulatorCatchesAMinorityThatKeepsItsClients() {
-        cluster.runWith(WrongVariant.MINORITY_KEEPS_CLIENTS.variant.rules());
-        start();
-        cut(true, true);
-        assertThatThrownBy(() -> awaitNewLeader("orders"))
-                .isInstanceOf(SimulationFailure.class)
-                .hasMessageContaining("finds no leader");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.fitness.Reason;
 import io.flotilla.check.Partition;
@@ -9,7 +8,6 @@ import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
-import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
@@ -150,17 +148,6 @@ class WrongClockTest {
         producer.process().jump(jumpMs);
         cluster.run(3_000);
         assertThat(produce("orders")).isZero();
-    }
-
-    @Test
-    void theSimulatorCatchesABrokerThatTrustsItsClock() {
-        cluster.runAs(WrongVariant.SYSTEM_CLOCK_TRUSTED.variant);
-        start();
-        cluster.watch();
-        cluster.broker(1).setClockError(YEAR_MS);
-        assertThatThrownBy(() -> cluster.run(1_000))
-                .isInstanceOf(SimulationFailure.class)
-                .hasMessageContaining("by a clock that is off");
     }
 
     private void start() {

@@ -48,8 +48,6 @@ enum WrongVariant {
     REPETITION_ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.REPETITION_ACKNOWLEDGED_BEFORE_COMMIT),
     SHARE_ACKNOWLEDGED_BEFORE_COMMIT(WrongServing.SHARE_ACKNOWLEDGED_BEFORE_COMMIT),
     BACKOFF_FORGOTTEN_AT_FAILOVER(WrongServing.BACKOFF_FORGOTTEN_AT_FAILOVER),
-    MINORITY_KEEPS_CLIENTS(WrongServing.MINORITY_KEEPS_CLIENTS),
-    SYSTEM_CLOCK_TRUSTED(WrongServing.SYSTEM_CLOCK_TRUSTED),
     SEQUENCES_NOT_CHECKED(WrongServing.SEQUENCES_NOT_CHECKED),
     MARKERS_BEFORE_PREPARE_COMMITS(
             Rules.ALL.withTransactions(WrongCoordinator.MARKERS_BEFORE_PREPARE_COMMITS), UnaryOperator.identity()),
@@ -59,8 +57,6 @@ enum WrongVariant {
     SEGMENTS_DROPPED_BEFORE_UPLOAD_COMMITS(WrongLog.SEGMENTS_DROPPED_BEFORE_UPLOAD_COMMITS),
     OBJECT_NAMES_WITHOUT_TERM(WrongLog.OBJECT_NAMES_WITHOUT_TERM),
     OBJECTS_DELETED_BEFORE_START_COMMITS(WrongLog.OBJECTS_DELETED_BEFORE_START_COMMITS),
-    PRODUCERS_KEPT_AT_PROMOTION(WrongServing.PRODUCERS_KEPT_AT_PROMOTION),
-    TRUNCATION_FOLLOWED(WrongServing.TRUNCATION_FOLLOWED),
     UNBOUNDED_FLUSH_ROUND(WrongLog.UNBOUNDED_FLUSH_ROUND),
     SILENT_HOLDER_IGNORED(WrongServing.SILENT_HOLDER_IGNORED),
     UNBOUNDED_FOLLOWER(WrongServing.UNBOUNDED_FOLLOWER),
@@ -80,8 +76,6 @@ enum WrongVariant {
             BACKOFF_FORGOTTEN_AT_FAILOVER,
             SEQUENCES_NOT_CHECKED,
             STABLE_OFFSET_AHEAD,
-            PRODUCERS_KEPT_AT_PROMOTION,
-            TRUNCATION_FOLLOWED,
             UNBOUNDED_FLUSH_ROUND,
             UNBOUNDED_FOLLOWER,
             ABORTED_RANGES_MISSING_FROM_SNAPSHOT);
@@ -93,14 +87,6 @@ enum WrongVariant {
         return SHOW_SOON.contains(this);
     }
 
-    /** The kind of seed that can catch it. */
-    SimOptions options(long seed) {
-        return switch (this) {
-            case PRODUCERS_KEPT_AT_PROMOTION, TRUNCATION_FOLLOWED -> Seeds.mirrorOptions(seed);
-            default -> Seeds.options(seed);
-        };
-    }
-
     boolean canShowIn(long seed) {
         return WorkloadMix.isSlow(seed) || (this != UNBOUNDED_FLUSH_ROUND && this != UNBOUNDED_FOLLOWER);
     }
@@ -108,8 +94,6 @@ enum WrongVariant {
     /** A part of the message with which a seed must fail; empty if any failure counts. */
     String finding() {
         return switch (this) {
-            case PRODUCERS_KEPT_AT_PROMOTION -> "refuses sequence 0 of standby-writer";
-            case TRUNCATION_FOLLOWED -> "before and after a truncation";
             case UNBOUNDED_FLUSH_ROUND -> "for a working disk";
             case UNBOUNDED_FOLLOWER -> "unwritten bytes";
             default -> "";

@@ -61,7 +61,7 @@ class WrongVariantsTest {
         SimResult caught = LongStream.concat(LongStream.of(stored), LongStream.range(FIRST, FIRST + MOST_SEEDS))
                 .distinct()
                 .filter(wrong::canShowIn)
-                .mapToObj(seed -> Simulation.run(wrong.options(seed), wrong.variant))
+                .mapToObj(seed -> Simulation.run(Seeds.options(seed), wrong.variant))
                 .filter(result ->
                         !result.passed() && result.failure().getMessage().contains(wrong.finding()))
                 // What a right broker does not pass either has caught nothing.

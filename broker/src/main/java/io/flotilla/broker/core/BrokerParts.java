@@ -120,7 +120,7 @@ public final class BrokerParts {
         refuseWrongFirstStart(config, machine.files());
         ClusterClock clock = new ClusterClock(
                 machine.clock(), config.nodeId(), config.voters().keySet());
-        Environment environment = rules.serving().usesClusterTime() ? machine.withClock(clock) : machine;
+        Environment environment = machine.withClock(clock);
         LogDirectories directories = LogDirectories.open(config.logDirs(), config.nodeId(), environment, rules.log());
         try {
             directories.opened().forEach(directory -> {

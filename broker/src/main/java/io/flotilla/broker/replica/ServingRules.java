@@ -52,26 +52,6 @@ public class ServingRules {
         return 0;
     }
 
-    /** A promotion forgets the source's producers: a local one with the same id would have its batches taken for duplicates. */
-    public boolean clearsProducersAtPromotion() {
-        return true;
-    }
-
-    /** A mirror stops once its source no longer has what was copied: the same offsets would name other records. */
-    public boolean stopsAtDivergence() {
-        return true;
-    }
-
-    /** A broker that starts, stops or is in a minority sends clients to the others. */
-    public boolean steersClients() {
-        return true;
-    }
-
-    /** A broker ignores a system clock that disagrees with the cluster's time. */
-    public boolean usesClusterTime() {
-        return true;
-    }
-
     /** Where share partitions write: an acknowledgement is answered once this store has committed it. */
     public ShareStateStore shareStore(ShareStateStore store) {
         return store;

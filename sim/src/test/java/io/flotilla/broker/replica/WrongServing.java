@@ -44,20 +44,6 @@ public final class WrongServing {
         }
     };
 
-    public static final ServingRules MINORITY_KEEPS_CLIENTS = new ServingRules() {
-        @Override
-        public boolean steersClients() {
-            return false;
-        }
-    };
-
-    public static final ServingRules SYSTEM_CLOCK_TRUSTED = new ServingRules() {
-        @Override
-        public boolean usesClusterTime() {
-            return false;
-        }
-    };
-
     public static final ServingRules RESIGNATION_NOT_ANNOUNCED = new ServingRules() {
         @Override
         boolean announces(boolean leads) {
@@ -114,20 +100,6 @@ public final class WrongServing {
         @Override
         long lastStableOffset(long stable, long highWatermark) {
             return highWatermark;
-        }
-    };
-
-    public static final ServingRules PRODUCERS_KEPT_AT_PROMOTION = new ServingRules() {
-        @Override
-        public boolean clearsProducersAtPromotion() {
-            return false;
-        }
-    };
-
-    public static final ServingRules TRUNCATION_FOLLOWED = new ServingRules() {
-        @Override
-        public boolean stopsAtDivergence() {
-            return false;
         }
     };
 

@@ -89,7 +89,7 @@ public final class ListenerComponent implements Component {
                 RequestLimits.of(parts.memory()),
                 forwarder,
                 parts.quotas(),
-                parts.rules().serving().steersClients() ? steering : null,
+                steering,
                 environment.scheduler().largeRequestLoop(),
                 environment.clock(),
                 parts.metrics());

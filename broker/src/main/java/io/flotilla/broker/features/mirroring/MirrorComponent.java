@@ -26,7 +26,7 @@ public final class MirrorComponent implements Component {
         this.parts = parts;
         this.links = links;
         this.copiers =
-                new Copiers(parts.config(), parts.environment(), parts.rules().serving());
+                new Copiers(parts.config(), parts.environment());
         parts.shards().watchMirrors(copiers::update);
     }
 

@@ -7,7 +7,6 @@ import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.mirror.PartitionReports;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,11 +25,11 @@ public final class Copiers implements PartitionReports {
     private Map<String, MirrorLink> applied = Map.of();
     private volatile boolean used;
 
-    public Copiers(BrokerConfig config, Environment environment, ServingRules rules) {
+    public Copiers(BrokerConfig config, Environment environment) {
         this.environment = environment;
         for (int i = 0; i < environment.scheduler().loops(); i++) {
             EventLoop loop = environment.scheduler().loop(i);
-            loops.put(loop, new LoopCopier(loop, config, environment, rules));
+            loops.put(loop, new LoopCopier(loop, config, environment));
         }
     }
 

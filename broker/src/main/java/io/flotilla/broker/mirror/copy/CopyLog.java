@@ -2,7 +2,6 @@ package io.flotilla.broker.mirror.copy;
 
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.log.mirror.MirrorMark.Progress;
 import io.flotilla.log.model.SegmentInfo;
@@ -175,7 +174,7 @@ final class CopyLog {
     }
 
     /** Ends the copy, aborts the source's open transactions, and appends the entry that opens the partition. */
-    boolean promote(ServingRules rules) {
+    boolean promote() {
         MirrorMark latest = replica.mirror().latestMark();
         MirrorMark mark = mark();
         if (isAheadOfMetadata() || (mark != null && mark.isPromoted())) {
@@ -201,7 +200,7 @@ final class CopyLog {
                 return false;
             }
         }
-        MirrorMark promoted = mark.endedBy(new MirrorMark.Promoted(end));
-        return replica.mirror().append(rules.clearsProducersAtPromotion() ? promoted.clearingProducers() : promoted);
+        // Otherwise the batches of a local producer with the id of a mirrored one would count as duplicates.
+        return replica.mirror().append(mark.endedBy(new MirrorMark.Promoted(end)).clearingProducers());
     }
 }

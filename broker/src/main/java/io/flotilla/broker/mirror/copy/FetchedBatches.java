@@ -88,10 +88,7 @@ final class FetchedBatches {
         boolean kept = batch.isControl() ? isMarker(batch) : batch.recordCount() > 0;
         if (kept && base < replica.offsets().logEndOffset()) {
             // Batches keep their bounds in every replica and compaction, so this one has replaced what was copied.
-            if (partition.rules().stopsAtDivergence()) {
-                return stop(Trouble.diverged(base, position));
-            }
-            kept = false;
+            return stop(Trouble.diverged(base, position));
         }
         boolean compacted = !kept || base > position || batch.recordCount() != next - base;
         Trouble late = compacted && !wasEmpty ? partition.lateness() : null;

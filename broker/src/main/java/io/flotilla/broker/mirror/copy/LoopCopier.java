@@ -9,7 +9,6 @@ import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,17 +29,15 @@ final class LoopCopier {
     private final EventLoop loop;
     private final BrokerConfig config;
     private final Environment environment;
-    private final ServingRules rules;
     private final Map<PartitionId, MirrorPartition> partitions = new LinkedHashMap<>();
     private final Map<MirrorPartition, Source> copying = new HashMap<>();
     private final Map<Source, LinkCopier> copiers = new HashMap<>();
     private Map<String, Link> links = Map.of();
 
-    LoopCopier(EventLoop loop, BrokerConfig config, Environment environment, ServingRules rules) {
+    LoopCopier(EventLoop loop, BrokerConfig config, Environment environment) {
         this.loop = loop;
         this.config = config;
         this.environment = environment;
-        this.rules = rules;
     }
 
     /** A replica's leadership or mirror record may have changed. */
@@ -55,7 +52,7 @@ final class LoopCopier {
             place(partitions.computeIfAbsent(
                     replica.id(),
                     id -> new MirrorPartition(
-                            replica, topic, config.mirrorLink(topic.link()), environment.clock(), rules)));
+                            replica, topic, config.mirrorLink(topic.link()), environment.clock())));
         }
     }
 
@@ -67,7 +64,7 @@ final class LoopCopier {
     private void place(MirrorPartition partition) {
         if (partition.mustPromote()) {
             copyFrom(partition, null);
-            if (!partition.copy().promote(rules)) {
+            if (!partition.copy().promote()) {
                 loop.schedule(() -> update(partition.replica()), PROMOTION_RETRY_MS);
             }
             return;

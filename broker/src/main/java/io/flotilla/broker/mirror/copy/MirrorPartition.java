@@ -6,7 +6,6 @@ import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.replica.ServingRules;
 import io.flotilla.log.mirror.MirrorMark;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
@@ -44,7 +43,6 @@ final class MirrorPartition {
     private final CopyLog copy;
     private final CopyLag lag = new CopyLag();
     private final Clock clock;
-    private final ServingRules rules;
     private final Backoff backoff;
     private final SourceOffer offer = new SourceOffer();
 
@@ -62,13 +60,12 @@ final class MirrorPartition {
     /** Why the link does not copy; null while it does. */
     private @Nullable String paused;
 
-    MirrorPartition(ReplicaView replica, MirrorTopic topic, ListenerSettings link, Clock clock, ServingRules rules) {
+    MirrorPartition(ReplicaView replica, MirrorTopic topic, ListenerSettings link, Clock clock) {
         this.replica = replica;
         this.term = replica.term();
         this.topic = topic;
         this.copy = new CopyLog(replica, topic);
         this.clock = clock;
-        this.rules = rules;
         this.backoff = new Backoff(
                 link.get(ClientProperties.RETRY_BACKOFF_MS), link.get(ClientProperties.RETRY_BACKOFF_MAX_MS));
         this.retryNanos = clock.nanoTime();
@@ -103,10 +100,6 @@ final class MirrorPartition {
 
     CopyLag lag() {
         return lag;
-    }
-
-    ServingRules rules() {
-        return rules;
     }
 
     /** Whether the replica still leads in this term and generation. */

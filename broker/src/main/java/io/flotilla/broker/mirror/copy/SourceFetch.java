@@ -90,7 +90,7 @@ final class SourceFetch {
     private FetchRequest.Partition wanted(MirrorPartition partition, FetchSizer.Limits limits, int version) {
         MirrorPartition.Position position = Objects.requireNonNull(positions.get(partition));
         boolean compares =
-                version >= FIRST_VERSION_WITH_DIVERGENCE && partition.rules().stopsAtDivergence();
+                version >= FIRST_VERSION_WITH_DIVERGENCE;
         return FetchRequest.Partition.builder()
                 .partition(partition.index())
                 .currentLeaderEpoch(position.leaderEpoch())
