@@ -67,7 +67,8 @@ public final class UsageSurvey {
             asked = alive;
             askedNanos = now;
             checkedNanos = now;
-            latest = ask.all(alive, ApiKey.DESCRIBE_LOG_DIRS, EVERYTHING, TIMEOUT_MS).thenApplyAsync(answers -> before.next(now, answers), blocking);
+            latest = ask.all(alive, ApiKey.DESCRIBE_LOG_DIRS, EVERYTHING, TIMEOUT_MS)
+                    .thenApplyAsync(answers -> before.next(now, answers), blocking);
         }
         return latest;
     }

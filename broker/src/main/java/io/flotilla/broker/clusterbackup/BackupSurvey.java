@@ -27,8 +27,10 @@ record BackupSurvey(BackupContext context, ControllerClient brokers) {
             return CompletableFuture.completedFuture(UnsavedRecords.NONE);
         }
         long askedMs = context.tier().elapsedMs();
-        DescribeBackupRequest request = DescribeBackupRequest.builder().onlyConfirmed(true).build();
-        return brokers.<DescribeBackupResponse>askAll(image.brokers().keySet(), ApiKey.DESCRIBE_BACKUP, request, ControllerClient.TIMEOUT_MS)
+        DescribeBackupRequest request =
+                DescribeBackupRequest.builder().onlyConfirmed(true).build();
+        return brokers.<DescribeBackupResponse>askAll(
+                        image.brokers().keySet(), ApiKey.DESCRIBE_BACKUP, request, ControllerClient.TIMEOUT_MS)
                 .thenApplyAsync(answers -> combine(answers.values(), askedMs), context.loop());
     }
 

@@ -116,22 +116,31 @@ public final class ReaderSurvey implements PartitionReaders {
                                 each.replica().id().partition(),
                                 each.dueOffset()))
                         .toList());
-        List<Integer> alive = view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
-        Futures.then(brokers.<ListReadersResponse>askAll(alive, ApiKey.LIST_READERS, request, TIMEOUT_MS), loop, responses -> {
-            Collection<ListReadersResponse> all = responses.values();
-            if (all.size() < alive.size() || all.stream().anyMatch(response -> response.errorCode() != ErrorCode.NONE.code())
-                    || lacksLeader(TopicNames.CONSUMER_OFFSETS)
-                    || lacksLeader(TopicNames.SHARE_GROUP_STATE)) {
-                questions.forEach(this::warnOfUnknownReaders);
-            }
-            Map<PartitionId, Map<String, Long>> positions = new HashMap<>();
-            // Two brokers may answer for a group whose coordinator moves.
-            all.stream().flatMap(response -> response.readers().stream()).forEach(reader -> positions
-                    .computeIfAbsent(new PartitionId(reader.topicId(), reader.partition()), id -> new TreeMap<>())
-                    .merge(reader.groupId(), reader.offset(), Math::min));
-            questions.forEach(each ->
-                    each.answer().complete(positions.getOrDefault(each.replica().id(), Map.of())));
-        });
+        List<Integer> alive =
+                view.aliveBrokers(view.image()).stream().map(BrokerInfo::id).toList();
+        Futures.then(
+                brokers.<ListReadersResponse>askAll(alive, ApiKey.LIST_READERS, request, TIMEOUT_MS),
+                loop,
+                responses -> {
+                    Collection<ListReadersResponse> all = responses.values();
+                    if (all.size() < alive.size()
+                            || all.stream().anyMatch(response -> response.errorCode() != ErrorCode.NONE.code())
+                            || lacksLeader(TopicNames.CONSUMER_OFFSETS)
+                            || lacksLeader(TopicNames.SHARE_GROUP_STATE)) {
+                        questions.forEach(this::warnOfUnknownReaders);
+                    }
+                    Map<PartitionId, Map<String, Long>> positions = new HashMap<>();
+                    // Two brokers may answer for a group whose coordinator moves.
+                    all.stream()
+                            .flatMap(response -> response.readers().stream())
+                            .forEach(reader -> positions
+                                    .computeIfAbsent(
+                                            new PartitionId(reader.topicId(), reader.partition()),
+                                            id -> new TreeMap<>())
+                                    .merge(reader.groupId(), reader.offset(), Math::min));
+                    questions.forEach(each -> each.answer()
+                            .complete(positions.getOrDefault(each.replica().id(), Map.of())));
+                });
     }
 
     private boolean lacksLeader(String topicName) {

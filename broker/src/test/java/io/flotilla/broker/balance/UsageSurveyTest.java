@@ -29,7 +29,8 @@ class UsageSurveyTest {
     private final TestLoop loop = new TestLoop();
     private final ClusterView view =
             new ClusterView(new BrokerInfo(1, "self", 9092, null), new TestMetadata(), new Leaders(), new Alone());
-    private final UsageSurvey survey = new UsageSurvey(loop, loop, loop, view, (brokers, api, request, timeoutMs) -> answer(request));
+    private final UsageSurvey survey =
+            new UsageSurvey(loop, loop, loop, view, (brokers, api, request, timeoutMs) -> answer(request));
     private long freeBytes = DISK_BYTES / 2;
 
     private static final class Alone implements Liveness {
@@ -50,7 +51,8 @@ class UsageSurveyTest {
                 .toList();
         LogDir directory = new LogDir(
                 (short) 0, "/data", List.of(new Topic("t", partitions)), DISK_BYTES, freeBytes, false, false, 0, 0, 0);
-        return CompletableFuture.completedFuture(new TreeMap<>(Map.of(1, new DescribeLogDirsResponse(0, (short) 0, List.of(directory)))));
+        return CompletableFuture.completedFuture(
+                new TreeMap<>(Map.of(1, new DescribeLogDirsResponse(0, (short) 0, List.of(directory)))));
     }
 
     private Usage usageAfter(long ms) {

@@ -27,7 +27,8 @@ public record VoteFloor(int term, long index) {
     /** Marks a log as incomplete, with at least this floor. */
     void raise(LogFiles log) throws IOException {
         VoteFloor floor = log.has(LogFlag.INCOMPLETE) ? max(read(log)) : this;
-        ByteBuffer fields = ByteBuffer.allocate(CHECKED_BYTES).putInt(floor.term).putLong(floor.index);
+        ByteBuffer fields =
+                ByteBuffer.allocate(CHECKED_BYTES).putInt(floor.term).putLong(floor.index);
         log.set(LogFlag.INCOMPLETE, Checksum.toRecord(fields.flip()));
     }
 

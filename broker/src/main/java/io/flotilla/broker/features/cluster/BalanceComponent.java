@@ -57,8 +57,8 @@ public final class BalanceComponent implements Component {
     private static Observer observer(BrokerParts parts) {
         Clock clock = parts.environment().clock();
         Executor blocking = parts.environment().scheduler().blocking();
-        UsageSurvey survey = new UsageSurvey(
-                parts.metadataLoop(), clock, blocking, parts.view(), parts.controller()::askAll);
+        UsageSurvey survey =
+                new UsageSurvey(parts.metadataLoop(), clock, blocking, parts.view(), parts.controller()::askAll);
         return new Observer(
                 parts.view(),
                 parts.fitness(),

@@ -25,8 +25,7 @@ public final class MirrorComponent implements Component {
     public MirrorComponent(BrokerParts parts, LinkReports links) {
         this.parts = parts;
         this.links = links;
-        this.copiers =
-                new Copiers(parts.config(), parts.environment());
+        this.copiers = new Copiers(parts.config(), parts.environment());
         parts.shards().watchMirrors(copiers::update);
     }
 

@@ -201,6 +201,7 @@ final class CopyLog {
             }
         }
         // Otherwise the batches of a local producer with the id of a mirrored one would count as duplicates.
-        return replica.mirror().append(mark.endedBy(new MirrorMark.Promoted(end)).clearingProducers());
+        return replica.mirror()
+                .append(mark.endedBy(new MirrorMark.Promoted(end)).clearingProducers());
     }
 }

@@ -51,8 +51,7 @@ final class LoopCopier {
         if (topic != null && replica.isLeading()) {
             place(partitions.computeIfAbsent(
                     replica.id(),
-                    id -> new MirrorPartition(
-                            replica, topic, config.mirrorLink(topic.link()), environment.clock())));
+                    id -> new MirrorPartition(replica, topic, config.mirrorLink(topic.link()), environment.clock())));
         }
     }
 

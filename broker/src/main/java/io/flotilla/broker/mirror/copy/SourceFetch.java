@@ -89,8 +89,7 @@ final class SourceFetch {
 
     private FetchRequest.Partition wanted(MirrorPartition partition, FetchSizer.Limits limits, int version) {
         MirrorPartition.Position position = Objects.requireNonNull(positions.get(partition));
-        boolean compares =
-                version >= FIRST_VERSION_WITH_DIVERGENCE;
+        boolean compares = version >= FIRST_VERSION_WITH_DIVERGENCE;
         return FetchRequest.Partition.builder()
                 .partition(partition.index())
                 .currentLeaderEpoch(position.leaderEpoch())

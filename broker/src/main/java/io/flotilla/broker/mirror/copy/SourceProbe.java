@@ -158,8 +158,7 @@ final class SourceProbe {
             return false;
         }
         boolean lacksEpoch = partition.copy().lastEpoch() >= 0 && end.leaderEpoch() < epochToAsk(partition);
-        if (compares
-                && (lacksEpoch || end.endOffset() < copy.offset())) {
+        if (compares && (lacksEpoch || end.endOffset() < copy.offset())) {
             partition.stop(Trouble.diverged(Math.min(end.endOffset(), copy.offset()), copy.offset()));
         } else if (start.offset() - copy.offset() > FetchedBatches.MAX_GAP) {
             partition.fail(Trouble.corrupt(

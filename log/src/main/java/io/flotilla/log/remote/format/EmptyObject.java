@@ -26,12 +26,7 @@ public final class EmptyObject {
             EmptyBatch.write(out, offset, Math.min(endOffset, offset + Integer.MAX_VALUE), epoch);
         }
         Block block = new Block(
-                baseOffset,
-                endOffset,
-                0,
-                out.readableBytes(),
-                RecordBatch.NO_TIMESTAMP,
-                Checksum.of(out.nioBuffer()));
+                baseOffset, endOffset, 0, out.readableBytes(), RecordBatch.NO_TIMESTAMP, Checksum.of(out.nioBuffer()));
         byte[] index = new ObjectIndex(
                         origin.topicId(),
                         origin.partition(),
