@@ -37,7 +37,7 @@ public final class MetadataSnapshotter {
     private final PeriodicTask task;
 
     /**
-     * Creates a snapshotter that does nothing until {@link #start}.
+     * Creates a snapshotter that does nothing until its {@link #task} starts.
      *
      * @param replica this broker's replica of the metadata log, or null until it is open
      */
