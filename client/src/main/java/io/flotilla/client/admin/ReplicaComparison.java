@@ -28,6 +28,9 @@ public final class ReplicaComparison implements AutoCloseable {
     private final SortedMap<Integer, HostPort> brokers;
     private final Map<Integer, BrokerConnection> connections = new HashMap<>();
 
+    /** The brokers that did not answer a handshake. Waiting for them again would delay every further partition. */
+    private final Map<Integer, ClientException> silent = new HashMap<>();
+
     /** @param brokers addresses by node id */
     public ReplicaComparison(KafkaClient client, SortedMap<Integer, HostPort> brokers) {
         this.client = client;
@@ -228,11 +231,7 @@ public final class ReplicaComparison implements AutoCloseable {
         try {
             BrokerConnection connection = connections.get(broker);
             if (connection == null || !connection.isOpen()) {
-                HostPort address = brokers.get(broker);
-                if (address == null) {
-                    throw ClientException.network("broker " + broker + " is not known");
-                }
-                connection = client.open(address, TIMEOUT_MS);
+                connection = open(broker);
                 connections.put(broker, connection);
             }
             return connection.call(request, RangeChecksumResponse.class, TIMEOUT_MS);
@@ -243,6 +242,24 @@ public final class ReplicaComparison implements AutoCloseable {
             }
             findings.add(new Finding(broker, Kind.UNREACHABLE, -1, -1, e.getMessage()));
             return null;
+        }
+    }
+
+    private BrokerConnection open(int broker) {
+        HostPort address = brokers.get(broker);
+        if (address == null) {
+            throw ClientException.network("broker " + broker + " is not known");
+        }
+        if (silent.containsKey(broker)) {
+            throw silent.get(broker);
+        }
+        try {
+            return client.open(address, client.timeoutMs());
+        } catch (ClientException e) {
+            if (e.isTimeout()) {
+                silent.put(broker, e);
+            }
+            throw e;
         }
     }
 
