@@ -48,6 +48,7 @@
 </header>
 <main id="main">
   <p class="notice warn" id="stale" role="alert" hidden></p>
+  <div id="incomplete">@if(!visit.missingParts().isEmpty())<p class="notice warn">${String.join(" ", visit.missingParts())}</p>@endif</div>
   @for(String notice : visit.takeNotice().stream().toList())
     <p class="notice ok" id="notice" role="status">${notice}</p>
   @endfor

@@ -14,7 +14,7 @@
     <input type="search" name="q" value="${visit.text("q")}" placeholder="Search the metrics" aria-label="Search the metrics">
   </form>
   <div class="stack" id="client" data-live="5000">
-    @template.clients.gaps(found = model.metrics(), truncation = "The client has more series than this page can show. Find all of them at /metrics.")
+    @if(model.metrics().truncated())<p class="notice info">The client has more series than this page can show. Find all of them at /metrics.</p>@endif
     <section class="card">
       <header><h2>Connections</h2></header>
       @if(model.connections().isEmpty())

@@ -10,7 +10,7 @@
     <input type="hidden" name="sort" value="${visit.text("sort")}">
   </form>
   <div class="stack" id="clients" data-live="5000">
-    @template.clients.gaps(found = model.found(), truncation = "Only the busiest clients of each broker are listed, so a client's sums may lack a broker. Search to narrow the list.")
+    @if(model.found().truncated())<p class="notice info">Only the busiest clients of each broker are listed, so a client's sums may lack a broker. Search to narrow the list.</p>@endif
     <section class="card">
       @if(model.page().total() > 0)
         <div class="table"><table class="cards">

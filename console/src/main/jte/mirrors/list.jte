@@ -8,9 +8,6 @@
   <div class="stack" id="mirrors" data-live="${model.denied() ? null : "3000"}">
     @template.ui.missing(what = "the mirror links", part = model)
     @if(!model.isMissing())
-      @for(int broker : model.get().missingBrokers())
-        <p class="notice warn">Broker ${broker} did not answer. The <a href="/">overview</a> shows what is down.</p>
-      @endfor
       @for(MirrorLink link : model.get().links())
         @template.mirrors.link(visit = visit, link = link)
       @endfor

@@ -17,6 +17,7 @@ public final class ClientException extends RuntimeException {
         TLS,
         REFUSED,
         TIMEOUT,
+        OLDER_RELEASE,
         OTHER
     }
 
@@ -92,6 +93,22 @@ public final class ClientException extends RuntimeException {
 
     public boolean isTimeout() {
         return transport == Transport.TIMEOUT;
+    }
+
+    /** A {@link #network} failure in which the broker's release lacks the request, and so closes the connection. */
+    public static ClientException olderRelease(String message) {
+        return new ClientException(ErrorCode.NETWORK_EXCEPTION, message, Transport.OLDER_RELEASE, null);
+    }
+
+    public boolean isOlderRelease() {
+        return transport == Transport.OLDER_RELEASE;
+    }
+
+    /** Adds the broker's id to a {@link #network} failure, which has only its address. Returns any other failure as it is. */
+    public ClientException at(int broker) {
+        return error == ErrorCode.NETWORK_EXCEPTION
+                ? new ClientException(error, "broker " + broker + ": " + getMessage(), transport, null)
+                : this;
     }
 
     /** The broker refused the client's identity, or the client the broker's. Never retried. */

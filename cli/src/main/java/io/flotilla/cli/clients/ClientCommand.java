@@ -60,7 +60,6 @@ public final class ClientCommand implements Runnable {
             table(found.items()).print(out);
         }
         PrintWriter err = spec.commandLine().getErr();
-        found.gaps().forEach(err::println);
         if (found.truncated()) {
             err.println("A broker listed only its busiest clients. Narrow the list with --search.");
         }

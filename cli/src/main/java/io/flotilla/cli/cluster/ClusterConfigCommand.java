@@ -145,17 +145,17 @@ final class ClusterConfigCommand implements Runnable {
     /** The change is already made, so a broker that does not answer fails nothing. */
     private void warnOfOwnValues(KafkaClient client, Set<String> names) {
         PrintWriter err = spec.commandLine().getErr();
-        BrokerConfigs configs = new BrokerConfigs(client);
         client.setTimeoutMs(Math.min(client.timeoutMs(), CHECK_TIMEOUT_MS));
         try {
-            for (int broker : configs.brokers()) {
-                configs.describe(broker).stream()
-                        .filter(setting ->
-                                setting.source() == BrokerConfigs.Source.BROKER && names.contains(setting.name()))
-                        .forEach(setting -> err.printf(
-                                "warning: %s has no effect on broker %d, which has its own value; unset that with --broker %d%n",
-                                setting.name(), broker, broker));
-            }
+            new BrokerConfigs(client)
+                    .describeAll()
+                    .orWarn("the check for brokers' own values")
+                    .forEach((broker, settings) -> settings.stream()
+                            .filter(setting ->
+                                    setting.source() == BrokerConfigs.Source.BROKER && names.contains(setting.name()))
+                            .forEach(setting -> err.printf(
+                                    "warning: %s has no effect on broker %d, which has its own value; unset that with --broker %d%n",
+                                    setting.name(), broker, broker)));
         } catch (ClientException e) {
             err.println("warning: could not check whether a broker's own value wins: " + e.getMessage());
         }

@@ -73,9 +73,7 @@ public final class MirrorCommand implements Runnable {
 
     private MirrorStatus read(BootstrapOption cluster) {
         try (KafkaClient client = cluster.connect()) {
-            MirrorStatus status = new Mirrors(client).status();
-            status.missingBrokers().forEach(id -> warn(spec, "broker " + id + " did not answer"));
-            return status;
+            return new Mirrors(client).status();
         }
     }
 

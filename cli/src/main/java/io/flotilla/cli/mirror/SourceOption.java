@@ -10,8 +10,10 @@ import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -99,7 +101,13 @@ final class SourceOption {
     }
 
     /** A missing login shows only at the first request. */
-    private static KafkaClient admitted(KafkaClient client) {
+    private KafkaClient admitted(KafkaClient client) {
+        Set<String> warned = new HashSet<>();
+        client.brokers().onMissingPart(warning -> {
+            if (warned.add(warning)) {
+                spec.commandLine().getErr().println("warning: the source's " + warning);
+            }
+        });
         try {
             client.retrying(() -> client.metadata(List.of(), false));
             return client;

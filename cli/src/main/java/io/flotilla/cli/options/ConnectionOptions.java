@@ -81,7 +81,9 @@ public sealed class ConnectionOptions permits BootstrapOption {
         CommandConfig config = config();
         ClientSecurity security = config == null ? ClientSecurity.PLAINTEXT : config.security(this::warn);
         try {
-            return KafkaClient.connect(target().bootstrap(), security, TIMEOUT_MS, patience);
+            KafkaClient client = KafkaClient.connect(target().bootstrap(), security, TIMEOUT_MS, patience);
+            client.brokers().onMissingPart(this::warn);
+            return client;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), target().origin() + ": " + e.getMessage());
         } catch (ClientException e) {

@@ -2,6 +2,7 @@ package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
@@ -71,6 +72,14 @@ public final class BrokerConfigs {
         return describe(BROKER_RESOURCE, broker);
     }
 
+    /** Asks every broker that is up for its properties, once. */
+    public BrokerSurvey<List<Setting>> describeAll() {
+        return client.brokers()
+                .askAll(probe -> settings(
+                        probe.id(),
+                        probe.askPatiently(request(BROKER_RESOURCE, probe.id()), DescribeConfigsResponse.class)));
+    }
+
     /** Returns the effective level of each logger of a broker that is up, by name. */
     public SortedMap<String, String> logLevels(int broker) {
         SortedMap<String, String> levels = new TreeMap<>();
@@ -110,28 +119,32 @@ public final class BrokerConfigs {
 
     private List<Setting> describe(byte type, int broker) {
         requireUp(broker);
-        DescribeConfigsRequest request = DescribeConfigsRequest.builder()
+        return client.retrying(
+                () -> settings(broker, client.call(broker, request(type, broker), DescribeConfigsResponse.class)));
+    }
+
+    private static DescribeConfigsRequest request(byte type, int broker) {
+        return DescribeConfigsRequest.builder()
                 .resources(List.of(new DescribeConfigsRequest.Resource(type, Integer.toString(broker), null)))
                 .build();
-        return client.retrying(() -> {
-            DescribeConfigsResponse.Resource result = client.call(broker, request, DescribeConfigsResponse.class)
-                    .results()
-                    .get(0);
-            client.check(
-                    result.errorCode(),
-                    "reading the configuration of broker " + broker,
-                    result.errorMessage(),
-                    Operation.DESCRIBE_CONFIGS.onCluster());
-            return result.configs().stream()
-                    .map(config -> new Setting(
-                            config.name(),
-                            config.value(),
-                            Source.of(config.configSource()),
-                            !config.readOnly(),
-                            config.isSensitive()))
-                    .sorted(Comparator.comparing(Setting::name))
-                    .toList();
-        });
+    }
+
+    private List<Setting> settings(int broker, DescribeConfigsResponse response) {
+        DescribeConfigsResponse.Resource result = response.results().get(0);
+        client.check(
+                result.errorCode(),
+                "reading the configuration of broker " + broker,
+                result.errorMessage(),
+                Operation.DESCRIBE_CONFIGS.onCluster());
+        return result.configs().stream()
+                .map(config -> new Setting(
+                        config.name(),
+                        config.value(),
+                        Source.of(config.configSource()),
+                        !config.readOnly(),
+                        config.isSensitive()))
+                .sorted(Comparator.comparing(Setting::name))
+                .toList();
     }
 
     /** Changes properties of one broker, or with null of all, including those that join later. */

@@ -318,16 +318,11 @@ public final class ClusterInspector {
     }
 
     private Optional<Balancing.Status> balance(Broker leader) {
-        try {
-            return Optional.of(new Balancing(client)
-                    .status(client.probe(
-                            leader.id(),
-                            leader.address(),
-                            DescribeBalanceRequest.builder().build(),
-                            DescribeBalanceResponse.class)));
-        } catch (ClientException e) {
-            // An older release closes the connection. The rest is still enough to guide its rolling upgrade.
-            return Optional.empty();
-        }
+        // An older release does not answer. The rest is still enough to guide its rolling upgrade.
+        var request = DescribeBalanceRequest.builder().build();
+        BrokerSurvey<Balancing.Status> survey = BrokerSurvey.of(
+                client, List.of(Objects.requireNonNull(registered.get(leader.id()))), probe -> new Balancing(client)
+                        .status(probe.ask(request, DescribeBalanceResponse.class)));
+        return survey.answers().values().stream().findFirst();
     }
 }

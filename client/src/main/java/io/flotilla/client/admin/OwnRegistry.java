@@ -1,11 +1,11 @@
 package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.MetadataResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -28,26 +28,23 @@ public final class OwnRegistry {
      * @throws ClientException if the user may not read the properties, or no broker answers
      */
     public static List<String> urls(KafkaClient client, ClientSecurity security) {
-        List<String> urls = new ArrayList<>();
-        BrokerConfigs configs = new BrokerConfigs(client);
-        for (MetadataResponse.Broker broker :
-                client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
-            try {
-                configs.describe(broker.nodeId()).stream()
-                        .filter(setting -> setting.name().equals(LISTENER))
-                        .map(setting -> Objects.requireNonNullElse(setting.value(), ""))
-                        .filter(value -> !value.isEmpty())
-                        .forEach(value -> urls.add(url(HostPort.parse(value), broker.host(), security)));
-            } catch (ClientException e) {
-                if (urls.isEmpty()) {
-                    throw e;
-                }
+        return client.retrying(() -> {
+            MetadataResponse cluster = client.metadata(List.of(), false);
+            BrokerSurvey<List<BrokerConfigs.Setting>> survey = new BrokerConfigs(client).describeAll();
+            List<String> urls = cluster.brokers().stream()
+                    .flatMap(broker -> survey.answers().getOrDefault(broker.nodeId(), List.of()).stream()
+                            .filter(setting -> setting.name().equals(LISTENER))
+                            .map(setting -> Objects.requireNonNullElse(setting.value(), ""))
+                            .filter(value -> !value.isEmpty())
+                            .map(value -> url(HostPort.parse(value), broker.host(), security)))
+                    .limit(MAX_URLS)
+                    .toList();
+            if (urls.isEmpty()) {
+                survey.requireAll();
             }
-            if (urls.size() == MAX_URLS) {
-                break;
-            }
-        }
-        return urls;
+            survey.warn("the list of the schema registry's addresses");
+            return urls;
+        });
     }
 
     static String url(HostPort bind, String brokerHost, ClientSecurity security) {

@@ -2,10 +2,10 @@ package io.flotilla.client.admin;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTrafficResponse;
-import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,25 +72,17 @@ public record Traffic(Map<Integer, DescribeTrafficResponse> brokers) {
 
     /** Like {@link #read(KafkaClient)}, and also counts each of these topics. */
     public static Traffic read(KafkaClient client, List<UUID> topicIds) {
-        Map<Integer, DescribeTrafficResponse> answers = new TreeMap<>();
-        for (MetadataResponse.Broker broker :
-                client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
-            try {
-                DescribeTrafficResponse response = client.call(
-                        broker.nodeId(), new DescribeTrafficRequest(topicIds), DescribeTrafficResponse.class);
-                client.check(
-                        response.errorCode(),
-                        "reading the traffic of broker " + broker.nodeId(),
-                        null,
-                        Operation.DESCRIBE.onCluster());
-                answers.put(broker.nodeId(), response);
-            } catch (ClientException e) {
-                if (!e.retriable()) {
-                    throw e;
-                }
-            }
-        }
-        return new Traffic(Map.copyOf(answers));
+        BrokerSurvey<DescribeTrafficResponse> survey = client.brokers().askAll(probe -> {
+            DescribeTrafficResponse response =
+                    probe.ask(new DescribeTrafficRequest(topicIds), DescribeTrafficResponse.class);
+            client.check(
+                    response.errorCode(),
+                    "reading the traffic of broker " + probe.id(),
+                    null,
+                    Operation.DESCRIBE.onCluster());
+            return response;
+        });
+        return new Traffic(Map.copyOf(survey.orWarn("the traffic")));
     }
 
     /** Returns the rates by topic id. Leaves out a topic that one of the brokers in both readings did not count, or whose counters fell. */

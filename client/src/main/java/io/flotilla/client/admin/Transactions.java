@@ -3,6 +3,7 @@ package io.flotilla.client.admin;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.client.topics.Topics;
@@ -22,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** Lists, describes and aborts transactions. Every method throws {@link ClientException} when it fails. For one thread. */
@@ -34,6 +36,7 @@ public final class Transactions {
     public static final List<String> STATES = List.of(
             "Empty", ONGOING, "PrepareCommit", "PrepareAbort", "PrepareEpochFence", "CompleteCommit", "CompleteAbort");
 
+    private static final String LIST = "the list of transactions";
     private static final Set<String> ENDED = Set.of("Empty", "CompleteCommit", "CompleteAbort");
 
     private final KafkaClient client;
@@ -75,14 +78,20 @@ public final class Transactions {
                 .stateFilters(states)
                 .producerIdFilters(producerIds)
                 .build();
-        return client.retrying(() -> client.metadata(List.of(), false).brokers().stream()
-                .flatMap(broker -> list(broker.nodeId(), request).stream())
+        return client
+                .retrying(() ->
+                        client.brokers().askAll(probe -> list(probe, request)).requireAll())
+                .orWarn(LIST)
+                .values()
+                .stream()
+                .flatMap(List::stream)
                 .sorted(Comparator.comparing(Listed::id))
-                .toList());
+                .toList();
     }
 
-    private List<Listed> list(int broker, ListTransactionsRequest request) {
-        ListTransactionsResponse response = client.call(broker, request, ListTransactionsResponse.class);
+    private static List<Listed> list(BrokerProbe probe, ListTransactionsRequest request) {
+        int broker = probe.id();
+        ListTransactionsResponse response = probe.askPatiently(request, ListTransactionsResponse.class);
         ClientException.check(response.errorCode(), "listing the transactions of broker " + broker, null);
         return response.transactionStates().stream()
                 .map(one -> new Listed(one.transactionalId(), one.transactionState(), one.producerId(), broker))
@@ -95,10 +104,14 @@ public final class Transactions {
                 .stateFilters(
                         STATES.stream().filter(state -> !ENDED.contains(state)).toList())
                 .build();
-        return Partial.fromCoordinators(client, "__transaction_state", broker -> {
+        return Partial.fromCoordinators(client, "__transaction_state", LIST, probe -> {
                     List<String> ids =
-                            list(broker, request).stream().map(Listed::id).toList();
-                    return describe(broker, ids).stream()
+                            list(probe, request).stream().map(Listed::id).toList();
+                    return describe(
+                                    probe.id(),
+                                    ids,
+                                    asked -> probe.askPatiently(asked, DescribeTransactionsResponse.class))
+                            .stream()
                             .filter(Transaction::isOpen)
                             .toList();
                 })
@@ -107,17 +120,28 @@ public final class Transactions {
 
     /** Describes a transactional id; empty if the coordinator does not know it. */
     public Optional<Transaction> describe(String id) {
-        return client.retrying(() -> describe(client.transactionCoordinator(id), List.of(id)).stream()
-                .findFirst());
+        return client
+                .brokers()
+                .askTransactionCoordinator(
+                        id,
+                        coordinator -> describe(
+                                coordinator,
+                                List.of(id),
+                                asked -> client.call(coordinator, asked, DescribeTransactionsResponse.class)))
+                .stream()
+                .findFirst();
     }
 
-    private List<Transaction> describe(int coordinator, List<String> ids) {
+    private List<Transaction> describe(
+            int coordinator,
+            List<String> ids,
+            Function<DescribeTransactionsRequest, DescribeTransactionsResponse> send) {
         if (ids.isEmpty()) {
             return List.of();
         }
         DescribeTransactionsRequest request =
                 DescribeTransactionsRequest.builder().transactionalIds(ids).build();
-        return client.call(coordinator, request, DescribeTransactionsResponse.class).transactionStates().stream()
+        return send.apply(request).transactionStates().stream()
                 .filter(found -> found.errorCode() != ErrorCode.TRANSACTIONAL_ID_NOT_FOUND.code())
                 .map(found -> transaction(found, coordinator))
                 .toList();
@@ -150,9 +174,8 @@ public final class Transactions {
                 .transactionalId(transaction.id())
                 .transactionTimeoutMs(transaction.timeoutMs())
                 .build();
-        client.retrying(() -> {
-            InitProducerIdResponse response =
-                    client.call(client.transactionCoordinator(transaction.id()), request, InitProducerIdResponse.class);
+        client.brokers().askTransactionCoordinator(transaction.id(), coordinator -> {
+            InitProducerIdResponse response = client.call(coordinator, request, InitProducerIdResponse.class);
             client.check(
                     response.errorCode(),
                     "fencing the producer of " + transaction.id(),

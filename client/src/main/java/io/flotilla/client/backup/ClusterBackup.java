@@ -3,13 +3,12 @@ package io.flotilla.client.backup;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBackupResponse.Deletion;
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
-import io.flotilla.wire.message.MetadataResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,33 +50,16 @@ public record ClusterBackup(
 
     /** With a spot check, each broker first looks for a few of its objects, and starts repairs if one is missing. */
     public static ClusterBackup read(KafkaClient client, boolean spotCheck) {
-        List<MetadataResponse.Broker> brokers =
-                client.retrying(() -> client.metadata(List.of(), false)).brokers();
-        List<DescribeBackupResponse> answers = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
-        for (MetadataResponse.Broker broker : brokers) {
-            try {
-                DescribeBackupResponse answer = client.probe(
-                        broker.nodeId(),
-                        new HostPort(broker.host(), broker.port()),
-                        DescribeBackupRequest.builder().spotCheck(spotCheck).build(),
-                        DescribeBackupResponse.class);
-                client.check(answer.errorCode(), "describing the backup", null, Operation.DESCRIBE.onCluster());
-                answers.add(answer);
-                if (answer.problem() != null) {
-                    problems.add("broker " + broker.nodeId() + " " + answer.problem());
-                }
-                answer.alerts().stream()
-                        .filter(alert -> alert.partition().isEmpty())
-                        .forEach(alert -> problems.add("broker " + broker.nodeId() + ": " + alert.message()));
-            } catch (ClientException e) {
-                if (e.isDenial()) {
-                    throw e;
-                }
-                problems.add(
-                        "broker " + broker.nodeId() + " is down, or its release has no backups: " + e.getMessage());
-            }
-        }
+        var request = DescribeBackupRequest.builder().spotCheck(spotCheck).build();
+        BrokerSurvey<DescribeBackupResponse> survey = client.brokers().askAll(probe -> {
+            DescribeBackupResponse answer = probe.ask(request, DescribeBackupResponse.class);
+            client.check(answer.errorCode(), "describing the backup", null, Operation.DESCRIBE.onCluster());
+            return answer;
+        });
+        survey.throwIf(ClientException::isDenial);
+        survey.warn("the backup's status");
+        List<DescribeBackupResponse> answers = List.copyOf(survey.answers().values());
+        List<String> problems = brokerProblems(survey);
         DescribeBackupResponse leader = answers.stream()
                 .max(Comparator.comparing(DescribeBackupResponse::hasStore)
                         .thenComparingLong(DescribeBackupResponse::clusterLagMs))
@@ -89,11 +71,27 @@ public record ClusterBackup(
         return new ClusterBackup(
                 leader.hasStore(),
                 leader.clusterLagMs() < 0 ? null : leader.clusterLagMs(),
-                leader.hasStore() && answers.size() == brokers.size() ? groupsLagMs : null,
+                leader.hasStore() && survey.failures().isEmpty() ? groupsLagMs : null,
                 leader.savesUsers(),
                 merge(leader.topics(), answers),
                 mergeUndoable(answers),
                 problems);
+    }
+
+    private static List<String> brokerProblems(BrokerSurvey<DescribeBackupResponse> survey) {
+        List<String> problems = new ArrayList<>();
+        survey.answers().forEach((id, answer) -> {
+            if (answer.problem() != null) {
+                problems.add("broker " + id + " " + answer.problem());
+            }
+            answer.alerts().stream()
+                    .filter(alert -> alert.partition().isEmpty())
+                    .forEach(alert -> problems.add("broker " + id + ": " + alert.message()));
+        });
+        survey.failures()
+                .forEach((id, failure) -> problems.add(
+                        "broker " + id + " is down, or its release has no backups: " + failure.getMessage()));
+        return problems;
     }
 
     private static List<TopicBackup> merge(

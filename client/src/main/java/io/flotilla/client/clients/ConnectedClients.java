@@ -2,6 +2,8 @@ package io.flotilla.client.clients;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.BrokerProbe;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -9,15 +11,14 @@ import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientMetricsResponse;
 import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeClientsResponse;
-import io.flotilla.wire.message.MetadataResponse;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 
-/** Asks each broker once about its clients. Throws {@link ClientException} if the user may not describe the cluster. For one thread. */
+/** Asks each broker once about its clients, and warns of those that do not answer. Throws {@link ClientException} if the user may not describe the cluster. For one thread. */
 public final class ConnectedClients {
     /** No name of a client is longer. */
     private static final int MAX_NAME_LENGTH = 255;
@@ -33,21 +34,11 @@ public final class ConnectedClients {
     /**
      * What the brokers that answered know.
      *
-     * @param silentBrokers the ids of those that were asked in vain
-     * @param olderBrokers the ids of those whose release cannot answer
      * @param truncated whether a broker left items out
      */
-    public record Found<T>(List<T> items, List<Integer> silentBrokers, List<Integer> olderBrokers, boolean truncated) {
+    public record Found<T>(List<T> items, boolean truncated) {
         private <U> Found<U> with(List<U> others) {
-            return new Found<>(others, silentBrokers, olderBrokers, truncated);
-        }
-
-        /** Names the brokers that the items lack, in one sentence each. */
-        public List<String> gaps() {
-            List<String> gaps = new ArrayList<>();
-            silentBrokers.forEach(id -> gaps.add("Broker " + id + " did not answer."));
-            olderBrokers.forEach(id -> gaps.add("Broker " + id + " runs an older release, which cannot list clients."));
-            return gaps;
+            return new Found<>(others, truncated);
         }
     }
 
@@ -75,10 +66,10 @@ public final class ConnectedClients {
     }
 
     private Found<Client> describe(DescribeClientsRequest request) {
-        return askAll(broker -> {
-            DescribeClientsResponse response = client.call(broker, request, DescribeClientsResponse.class);
+        return askAll("the list of clients", probe -> {
+            DescribeClientsResponse response = probe.askPatiently(request, DescribeClientsResponse.class);
             List<Client> clients = response.clients().stream()
-                    .map(each -> Client.of(broker, each))
+                    .map(each -> Client.of(probe.id(), each))
                     .toList();
             return new Answer<>(response.errorCode(), response.omitted(), clients);
         });
@@ -88,10 +79,10 @@ public final class ConnectedClients {
     public Found<Pushed> metrics(String user, String clientId, String address) {
         DescribeClientMetricsRequest request =
                 new DescribeClientMetricsRequest(clip(user), clip(clientId), clip(address));
-        Found<Pushed> found = askAll(broker -> {
-            DescribeClientMetricsResponse response = client.call(broker, request, DescribeClientMetricsResponse.class);
+        Found<Pushed> found = askAll("the client's metrics", probe -> {
+            DescribeClientMetricsResponse response = probe.askPatiently(request, DescribeClientMetricsResponse.class);
             List<Pushed> instances = response.instances().stream()
-                    .map(instance -> new Pushed(broker, instance))
+                    .map(instance -> new Pushed(probe.id(), instance))
                     .toList();
             return new Answer<>(response.errorCode(), response.omitted(), instances);
         });
@@ -105,41 +96,23 @@ public final class ConnectedClients {
         return text.substring(0, Math.min(text.length(), MAX_NAME_LENGTH + 1));
     }
 
-    private <T> Found<T> askAll(IntFunction<Answer<T>> ask) {
-        List<T> items = new ArrayList<>();
-        List<Integer> silent = new ArrayList<>();
-        List<Integer> older = new ArrayList<>();
-        boolean truncated = false;
-        MetadataResponse cluster = client.retrying(() -> client.metadata(List.of(), false));
-        for (int broker : cluster.brokers().stream()
-                .map(MetadataResponse.Broker::nodeId)
-                .sorted()
-                .toList()) {
-            try {
-                // Private APIs are not announced, and an unknown one closes the connection. These came with telemetry.
-                if (!client.offers(broker, ApiKey.GET_TELEMETRY_SUBSCRIPTIONS)) {
-                    older.add(broker);
-                    continue;
-                }
-                Answer<T> answer = ask.apply(broker);
-                if (answer.errorCode() == ErrorCode.THROTTLING_QUOTA_EXCEEDED.code()) {
-                    silent.add(broker);
-                    continue;
-                }
-                client.check(
-                        answer.errorCode(),
-                        "reading the clients of broker " + broker,
-                        null,
-                        Operation.DESCRIBE.onCluster());
-                items.addAll(answer.items());
-                truncated |= answer.omitted() > 0;
-            } catch (ClientException e) {
-                if (!e.retriable()) {
-                    throw e;
-                }
-                silent.add(broker);
+    private <T> Found<T> askAll(String what, Function<BrokerProbe, Answer<T>> question) {
+        BrokerSurvey<Answer<T>> survey = client.brokers().askAll(probe -> {
+            String doing = "reading the clients of broker " + probe.id();
+            // Private APIs are not announced, and an unknown one closes the connection. These came with telemetry.
+            if (!probe.offers(ApiKey.GET_TELEMETRY_SUBSCRIPTIONS)) {
+                throw ClientException.olderRelease(doing + ": its release cannot list clients");
             }
-        }
-        return new Found<>(items, silent, older, truncated);
+            Answer<T> answer = question.apply(probe);
+            if (answer.errorCode() == ErrorCode.THROTTLING_QUOTA_EXCEEDED.code()) {
+                throw ClientException.network(doing + ": it is busy");
+            }
+            client.check(answer.errorCode(), doing, null, Operation.DESCRIBE.onCluster());
+            return answer;
+        });
+        Collection<Answer<T>> answers = survey.orWarn(what).values();
+        return new Found<>(
+                answers.stream().flatMap(answer -> answer.items().stream()).toList(),
+                answers.stream().anyMatch(answer -> answer.omitted() > 0));
     }
 }

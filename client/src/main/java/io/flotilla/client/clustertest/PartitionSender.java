@@ -2,12 +2,10 @@ package io.flotilla.client.clustertest;
 
 import io.flotilla.check.live.Ledger;
 import io.flotilla.check.live.Stamp;
-import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.ProducerIdentity;
-import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
@@ -26,7 +24,6 @@ final class PartitionSender {
     private final Ledger ledger;
     private final TopicPartition partition;
     private final @Nullable String transactionalId;
-    private int leader = -1;
     private ProducerIdentity identity = ProducerIdentity.NONE;
     /** The producer's next sequence number, which starts at 0 with each identity. */
     private int sequence;
@@ -50,11 +47,8 @@ final class PartitionSender {
         }
         ByteBuf batch = batch(records, transaction, doomed);
         try {
-            produce(kafka, batch);
+            kafka.brokers().askLeader(partition, Operation.WRITE, (leader, topicId) -> produce(kafka, leader, batch));
             sequence = RecordBatch.addToSequence(sequence, records);
-        } catch (ClientException e) {
-            leader = -1;
-            throw e;
         } finally {
             batch.release();
         }
@@ -74,16 +68,7 @@ final class PartitionSender {
         }
     }
 
-    private void produce(KafkaClient kafka, ByteBuf batch) {
-        String doing = "writing to " + partition;
-        if (leader < 0) {
-            leader = new TopicDirectory(
-                            kafka.metadata(List.of(partition.topic()), false).topics())
-                    .leader(partition);
-        }
-        if (leader < 0) {
-            throw ClientException.of(ErrorCode.LEADER_NOT_AVAILABLE, doing, "it has no leader");
-        }
+    private ProduceResponse.Partition produce(KafkaClient kafka, int leader, ByteBuf batch) {
         ProduceRequest request = ProduceRequest.builder()
                 .transactionalId(transactionalId)
                 .acks((short) -1)
@@ -100,7 +85,12 @@ final class PartitionSender {
                 .partitionResponses()
                 .get(0);
         if (answer.errorCode() != ErrorCode.DUPLICATE_SEQUENCE_NUMBER.code()) {
-            kafka.check(answer.errorCode(), doing, answer.errorMessage(), Operation.WRITE.onTopic(partition.topic()));
+            kafka.check(
+                    answer.errorCode(),
+                    "writing to " + partition,
+                    answer.errorMessage(),
+                    Operation.WRITE.onTopic(partition.topic()));
         }
+        return answer;
     }
 }

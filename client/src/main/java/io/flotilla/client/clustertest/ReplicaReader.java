@@ -8,6 +8,7 @@ import io.flotilla.client.Position;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.records.FetchLimits;
 import io.flotilla.client.records.FetchedBatches;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.wire.fetched.AbortedBatches;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -109,23 +111,12 @@ final class ReplicaReader extends Worker {
         // The first partitions may use up the limit, so they take turns.
         List<TopicPartition> partitions = new ArrayList<>(replicas.keySet());
         Collections.rotate(partitions, fetches++);
-        return FetchRequest.builder()
-                .maxWaitMs(WAIT_MS)
-                .minBytes(1)
-                .maxBytes(MAX_BYTES)
-                .isolationLevel(Isolation.READ_COMMITTED.code())
-                .topics(TopicPartition.nest(
+        // MAX_VERSION names topics, and sends no ids.
+        return new FetchLimits(Isolation.READ_COMMITTED, WAIT_MS, MAX_BYTES, PARTITION_BYTES)
+                .request(
                         partitions,
-                        partition -> FetchRequest.Partition.builder()
-                                .partition(partition.partition())
-                                .fetchOffset(Objects.requireNonNull(replicas.get(partition)).position)
-                                .partitionMaxBytes(PARTITION_BYTES)
-                                .build(),
-                        (topic, asked) -> FetchRequest.Topic.builder()
-                                .topic(topic)
-                                .partitions(asked)
-                                .build()))
-                .build();
+                        partition -> Objects.requireNonNull(replicas.get(partition)).position,
+                        topic -> new UUID(0, 0));
     }
 
     private void read(String topic, FetchResponse.Partition answer) {

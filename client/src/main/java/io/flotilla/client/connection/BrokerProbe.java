@@ -1,22 +1,29 @@
 package io.flotilla.client.connection;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to one broker that may be down, and waits only briefly. It borrows its client's connection. For one thread at a time. */
+/** Sends requests to one broker that may be down. It borrows its client's connection. For one thread at a time. */
 @NullMarked
 public final class BrokerProbe {
     /** A broker that takes longer than this to describe itself is as good as down. */
     private static final int MAX_WAIT_MS = 5_000;
 
+    private static final int NEWEST_FORMAT =
+            Arrays.stream(FormatGate.values()).mapToInt(FormatGate::since).max().orElseThrow();
+
     private final KafkaClient client;
     private final int id;
     private final HostPort address;
     private final int waitMs;
+    private final int patientWaitMs;
     private final int openMs;
     private @Nullable BrokerConnection connection;
 
@@ -26,6 +33,7 @@ public final class BrokerProbe {
         this.id = id;
         this.address = address;
         this.waitMs = waitMs(client);
+        this.patientWaitMs = client.timeoutMs();
         this.openMs = suspect ? Math.min(waitMs, client.timeoutMs() / 4 + 1) : waitMs;
         this.connection = client.lend(id);
     }
@@ -42,11 +50,35 @@ public final class BrokerProbe {
         return address;
     }
 
-    /** Returns the response, or throws {@link ClientException}. The request must be safe to repeat. */
+    /** Waits briefly for the response, or throws {@link ClientException}. The request must be safe to repeat. */
     public <R extends ApiMessage> R ask(ApiMessage request, Class<R> responseType) {
-        // A closed connection may only mean that the broker has restarted since it was opened.
-        Optional<R> response = isOpen() ? askIfSupported(request, responseType) : Optional.empty();
-        return response.orElseGet(() -> connection().call(request, responseType, waitMs));
+        return ask(request, responseType, waitMs);
+    }
+
+    /** Like {@link #ask}, but waits for the client's whole time-out, since the response may be large. */
+    public <R extends ApiMessage> R askPatiently(ApiMessage request, Class<R> responseType) {
+        return ask(request, responseType, patientWaitMs);
+    }
+
+    private <R extends ApiMessage> R ask(ApiMessage request, Class<R> responseType, int timeoutMs) {
+        boolean reused = isOpen();
+        BrokerConnection open = connection();
+        try {
+            return open.call(request, responseType, timeoutMs);
+        } catch (ClientException e) {
+            if (!closedByBroker(e)) {
+                throw e;
+            }
+            if (reused) {
+                // The broker may only have restarted since the connection was opened.
+                open.close();
+                return ask(request, responseType, timeoutMs);
+            }
+            // Brokers do not announce private APIs, and close the connection at one that they lack.
+            boolean older =
+                    ApiKey.of(request.apiKey()).orElseThrow().isPrivate() && !open.supportsFormat(NEWEST_FORMAT);
+            throw older ? ClientException.olderRelease(e.getMessage()) : e;
+        }
     }
 
     /** Like {@link #ask}, but empty if the broker closes the connection, as a release does that lacks the request. */
@@ -55,11 +87,20 @@ public final class BrokerProbe {
         try {
             return Optional.of(open.call(request, responseType, waitMs));
         } catch (ClientException e) {
-            if (!e.retriable() || e.isTimeout()) {
+            if (!closedByBroker(e)) {
                 throw e;
             }
             return Optional.empty();
         }
+    }
+
+    private static boolean closedByBroker(ClientException failure) {
+        return failure.retriable() && !failure.isTimeout();
+    }
+
+    /** Whether the broker offers an API in a version that is known here. */
+    public boolean offers(ApiKey api) {
+        return connection().offers(api);
     }
 
     /** Whether the broker's release knows this format version, whatever the cluster's level. */
@@ -71,7 +112,7 @@ public final class BrokerProbe {
         return connection != null && connection.isOpen();
     }
 
-    private BrokerConnection connection() {
+    BrokerConnection connection() {
         if (connection == null || !connection.isOpen()) {
             connection = client.open(address, openMs);
         }

@@ -13,39 +13,103 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** The results of asking several brokers in parallel, by broker id. Each broker is in exactly one of the maps. */
+/** The results of asking several brokers in parallel, by broker id. Each asked broker is in exactly one of the maps. For one thread. */
 @NullMarked
-public record BrokerSurvey<T>(SortedMap<Integer, T> answers, SortedMap<Integer, ClientException> failures) {
+public final class BrokerSurvey<T> {
     /** A survey ends after this many request time-outs. That also bounds name lookups, which have none. */
     private static final int MAX_WAITS = 3;
 
+    private final Brokers brokers;
+
+    /** The brokers that were not asked, because the cluster counts them as down. */
+    private final List<Integer> down;
+
+    private final SortedMap<Integer, T> answers = new TreeMap<>();
+    private final SortedMap<Integer, ClientException> failures = new TreeMap<>();
+
+    BrokerSurvey(Brokers brokers, List<Integer> down) {
+        this.brokers = brokers;
+        this.down = down;
+    }
+
     /**
-     * Asks each broker, fenced or not, on a thread of its own. Blocks for at most 15 s.
-     *
-     * @param question may throw {@link ClientException}, and must send its requests through the probe
+     * Like {@link Brokers#askAll(Function)}, for a diagnosis: asks these brokers, fenced or not, and blocks for at most 15 s.
      */
     public static <T> BrokerSurvey<T> of(
             KafkaClient client, List<DescribeClusterResponse.Broker> brokers, Function<BrokerProbe, T> question) {
-        long deadlineNanos = System.nanoTime() + MAX_WAITS * TimeUnit.MILLISECONDS.toNanos(BrokerProbe.waitMs(client));
+        List<BrokerProbe> probes = brokers.stream()
+                .map(broker -> new BrokerProbe(
+                        client, broker.brokerId(), new HostPort(broker.host(), broker.port()), broker.isFenced()))
+                .toList();
+        return new BrokerSurvey<T>(client.brokers(), List.of()).ask(probes, BrokerProbe.waitMs(client), question);
+    }
+
+    public SortedMap<Integer, T> answers() {
+        return answers;
+    }
+
+    /** {@link ClientException#isOlderRelease} tells a broker that cannot answer from one that did not. */
+    public SortedMap<Integer, ClientException> failures() {
+        return failures;
+    }
+
+    /** Throws unless every asked broker has answered. */
+    public BrokerSurvey<T> requireAll() {
+        throwIf(failure -> !failure.retriable());
+        throwIf(failure -> true);
+        return this;
+    }
+
+    /** Like {@link #warn}, but throws a failure that no retry would cure, such as a denial. Returns the answers. */
+    public SortedMap<Integer, T> orWarn(String what) {
+        throwIf(failure -> !failure.retriable());
+        warn(what);
+        return answers;
+    }
+
+    /**
+     * Warns the user of each broker that is down, silent or too old.
+     *
+     * @param what the answer, as {@code the list of groups}
+     */
+    public void warn(String what) {
+        down.forEach(id -> brokers.warn(id, "is down", what));
+        failures.forEach((id, failure) -> {
+            if (failure.retriable()) {
+                brokers.warn(id, failure, what);
+            }
+        });
+    }
+
+    /** Throws the first failure of a kind. */
+    public void throwIf(Predicate<ClientException> kind) {
+        failures.forEach((id, failure) -> {
+            if (kind.test(failure)) {
+                throw failure.at(id);
+            }
+        });
+    }
+
+    /** Asks each broker on a thread of its own. */
+    BrokerSurvey<T> ask(List<BrokerProbe> probes, int waitMs, Function<BrokerProbe, T> question) {
+        long deadlineNanos = System.nanoTime() + MAX_WAITS * TimeUnit.MILLISECONDS.toNanos(waitMs);
         Map<BrokerProbe, CompletableFuture<T>> asked = new LinkedHashMap<>();
-        for (DescribeClusterResponse.Broker broker : brokers) {
-            BrokerProbe probe = new BrokerProbe(
-                    client, broker.brokerId(), new HostPort(broker.host(), broker.port()), broker.isFenced());
+        for (BrokerProbe probe : probes) {
             asked.put(probe, CompletableFuture.supplyAsync(() -> question.apply(probe), BrokerSurvey::startThread));
         }
-        BrokerSurvey<T> survey = new BrokerSurvey<>(new TreeMap<>(), new TreeMap<>());
         asked.forEach((probe, answer) -> {
             try {
-                survey.answers.put(probe.id(), await(probe, answer, deadlineNanos));
+                answers.put(probe.id(), await(probe, answer, deadlineNanos));
                 probe.release();
             } catch (ClientException e) {
-                survey.failures.put(probe.id(), e);
+                failures.put(probe.id(), e);
                 var unused = answer.whenComplete((late, failure) -> probe.close());
             }
         });
-        return survey;
+        return this;
     }
 
     private static <T> T await(BrokerProbe probe, CompletableFuture<T> answer, long deadlineNanos) {

@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,7 @@ public final class KafkaClient implements AutoCloseable {
     private final Predicate<ClientException> patience;
     private final Map<Integer, HostPort> addresses = new TreeMap<>();
     private final Map<Integer, BrokerConnection> connections = new TreeMap<>();
+    private final Brokers brokers = new Brokers(this);
     private long timeoutMs;
     private BrokerConnection any;
     private int switches;
@@ -224,6 +226,17 @@ public final class KafkaClient implements AutoCloseable {
         return connection(brokerId).offers(api);
     }
 
+    /** Whether the broker that {@link #call(ApiMessage, Class)} asks offers an API in this version or a later one. */
+    public boolean offersVersion(ApiKey api, int version) {
+        BrokerConnection broker = anyConnection();
+        return broker.offers(api) && broker.versionOf(api) >= version;
+    }
+
+    /** Asks all brokers, the leaders of partitions, or a coordinator. */
+    public Brokers brokers() {
+        return brokers;
+    }
+
     public static void pause(long millis) {
         try {
             Thread.sleep(millis);
@@ -253,14 +266,12 @@ public final class KafkaClient implements AutoCloseable {
         return connection(brokerId).callClipped(request, responseType, timeoutMs(), maxBytes);
     }
 
-    /** Asks a broker that metadata may leave out because it counts as down, and waits only briefly. */
-    public <R extends ApiMessage> R probe(int brokerId, HostPort address, ApiMessage request, Class<R> responseType) {
-        BrokerProbe probe = new BrokerProbe(this, brokerId, address, false);
-        try {
-            return probe.ask(request, responseType);
-        } finally {
-            probe.release();
-        }
+    /** Returns the address of a known broker to which no connection is open. */
+    Optional<HostPort> unconnected(int brokerId) {
+        BrokerConnection connection = connections.get(brokerId);
+        return connection != null && connection.isOpen()
+                ? Optional.empty()
+                : Optional.ofNullable(addresses.get(brokerId));
     }
 
     /** Gives up the connection to a broker. Returns null if there is none. */

@@ -17,7 +17,7 @@ final class MinorityExit {
     static final long INTERVAL_MS = 1_000;
 
     private static final int TIMEOUT_MS = 2_000;
-    private static final int FIRST_VERSION_WITH_FENCED_BROKERS = 2;
+    static final int FIRST_VERSION_WITH_FENCED_BROKERS = 2;
 
     private MinorityExit() {}
 

@@ -1,2 +1,2 @@
-/** Connections to brokers: sockets, TLS, SASL, and requests with retries. */
+/** Connections to brokers: sockets, TLS, SASL, requests with retries, and which brokers get them. */
 package io.flotilla.client.connection;

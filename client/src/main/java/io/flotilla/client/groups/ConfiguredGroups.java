@@ -8,9 +8,6 @@ import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListConfigResourcesResponse;
-import io.flotilla.wire.message.ListGroupsRequest;
-import io.flotilla.wire.message.ListGroupsResponse;
-import io.flotilla.wire.message.MetadataResponse;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -36,21 +33,20 @@ public record ConfiguredGroups(
 
     /** Reads the settings of all selected groups. */
     public static ConfiguredGroups readAll(KafkaClient client, Predicate<String> selected) {
-        return client.retrying(() -> {
-            List<Integer> brokers = client.metadata(List.of(), false).brokers().stream()
-                    .map(MetadataResponse.Broker::nodeId)
-                    .toList();
-            ListConfigResourcesResponse list = list(client, brokers.get(0));
-            // Without the list, a group that has settings but does not exist yet stays unknown.
-            Stream<String> ids = list.errorCode() == ErrorCode.NONE.code()
-                    ? list.configResources().stream().map(ListConfigResourcesResponse.Resource::resourceName)
-                    : brokers.stream().flatMap(broker -> usingSettings(client, broker));
-            ConfiguredGroups found = read(client, ids.filter(selected).toList());
-            return new ConfiguredGroups(
-                    found.settings,
-                    found.denied,
-                    found.complete && list.errorCode() != ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code());
-        });
+        ListConfigResourcesResponse list = client.retrying(() -> list(client));
+        // Without the list, a group that has settings but does not exist yet stays unknown. Classic groups use none.
+        Stream<String> ids = list.errorCode() == ErrorCode.NONE.code()
+                ? list.configResources().stream().map(ListConfigResourcesResponse.Resource::resourceName)
+                : new Groups(client)
+                        .list().stream()
+                                .filter(group -> group.type() != GroupType.CLASSIC)
+                                .map(Groups.Listed::id);
+        List<String> wanted = ids.filter(selected).toList();
+        ConfiguredGroups found = client.retrying(() -> read(client, wanted));
+        return new ConfiguredGroups(
+                found.settings,
+                found.denied,
+                found.complete && list.errorCode() != ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code());
     }
 
     /** Reads the settings of these groups, which need not exist. */
@@ -80,22 +76,11 @@ public record ConfiguredGroups(
         return new ConfiguredGroups(settings, denied, denied.isEmpty());
     }
 
-    private static ListConfigResourcesResponse list(KafkaClient client, int broker) {
-        return client.offers(broker, ApiKey.LIST_CONFIG_RESOURCES)
-                        && client.connection(broker).versionOf(ApiKey.LIST_CONFIG_RESOURCES) > 0
-                ? client.call(broker, new ListConfigResourcesRequest(List.of(GROUP)), ListConfigResourcesResponse.class)
+    private static ListConfigResourcesResponse list(KafkaClient client) {
+        return client.offersVersion(ApiKey.LIST_CONFIG_RESOURCES, 1)
+                ? client.call(new ListConfigResourcesRequest(List.of(GROUP)), ListConfigResourcesResponse.class)
                 : ListConfigResourcesResponse.builder()
                         .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
                         .build();
-    }
-
-    /** Classic groups use no settings. */
-    private static Stream<String> usingSettings(KafkaClient client, int broker) {
-        ListGroupsResponse response =
-                client.call(broker, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
-        ClientException.check(response.errorCode(), "listing the groups", null);
-        return response.groups().stream()
-                .filter(group -> group.groupType().matches("(?i)consumer|share|streams"))
-                .map(ListGroupsResponse.Group::groupId);
     }
 }

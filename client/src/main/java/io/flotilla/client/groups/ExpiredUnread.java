@@ -1,12 +1,10 @@
 package io.flotilla.client.groups;
 
 import io.flotilla.client.Amounts;
-import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeExpiredRequest;
 import io.flotilla.wire.message.DescribeExpiredResponse;
-import io.flotilla.wire.message.MetadataResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +19,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record ExpiredUnread(String topic, long records, long ageMs) {
-    /** Adds up the counts of the brokers that answer, ordered by topic. */
+    /** Adds up the counts of the brokers that answer, ordered by topic, and warns of the others. */
     public static List<ExpiredUnread> of(KafkaClient client, String group) {
         Map<String, ExpiredUnread> byTopic = new TreeMap<>();
-        for (MetadataResponse.Broker broker :
-                client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
-            for (DescribeExpiredResponse.Topic topic : ask(client, broker, group)) {
+        BrokerSurvey<DescribeExpiredResponse> survey = client.brokers()
+                .askAll(probe -> probe.ask(new DescribeExpiredRequest(group), DescribeExpiredResponse.class));
+        for (DescribeExpiredResponse answer :
+                survey.orWarn("the count of expired records").values()) {
+            for (DescribeExpiredResponse.Topic topic : answer.topics()) {
                 byTopic.merge(
                         topic.name(),
                         new ExpiredUnread(topic.name(), topic.records(), topic.ageMs()),
@@ -34,19 +34,6 @@ public record ExpiredUnread(String topic, long records, long ageMs) {
             }
         }
         return List.copyOf(byTopic.values());
-    }
-
-    private static List<DescribeExpiredResponse.Topic> ask(
-            KafkaClient client, MetadataResponse.Broker broker, String group) {
-        HostPort address = new HostPort(broker.host(), broker.port());
-        try {
-            return client.probe(
-                            broker.nodeId(), address, new DescribeExpiredRequest(group), DescribeExpiredResponse.class)
-                    .topics();
-        } catch (ClientException e) {
-            // An older release closes the connection.
-            return List.of();
-        }
     }
 
     private ExpiredUnread plus(ExpiredUnread other) {

@@ -2,6 +2,7 @@ package io.flotilla.client.groups;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.wire.frame.ErrorCode;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.NullMarked;
 /** Lists, describes and deletes groups of every type. Failures are {@link ClientException}s. For one thread. */
 @NullMarked
 public final class Groups {
+    private static final String LIST = "the list of groups";
     private static final int MAX_DELETES_PER_REQUEST = 100;
 
     private final KafkaClient client;
@@ -40,21 +42,26 @@ public final class Groups {
 
     /** All groups of all brokers, ordered by id. */
     public List<Listed> list() {
-        return client.retrying(() -> client.metadata(List.of(), false).brokers().stream()
-                .flatMap(broker -> listOf(broker.nodeId()).stream())
+        return client
+                .retrying(() -> client.brokers().askAll(Groups::listOf).requireAll())
+                .orWarn(LIST)
+                .values()
+                .stream()
+                .flatMap(List::stream)
                 .sorted(Comparator.comparing(Listed::id))
-                .toList());
+                .toList();
     }
 
     /** Like {@link #list}, but does not wait for brokers that are down. */
     public Partial<Listed> listAvailable() {
-        return Partial.fromCoordinators(client, "__consumer_offsets", this::listOf)
+        return Partial.fromCoordinators(client, "__consumer_offsets", LIST, Groups::listOf)
                 .sorted(Comparator.comparing(Listed::id));
     }
 
-    private List<Listed> listOf(int broker) {
+    private static List<Listed> listOf(BrokerProbe probe) {
+        int broker = probe.id();
         ListGroupsResponse response =
-                client.call(broker, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+                probe.askPatiently(ListGroupsRequest.builder().build(), ListGroupsResponse.class);
         ClientException.check(response.errorCode(), "listing the groups of broker " + broker, null);
         return response.groups().stream()
                 .map(group -> new Listed(
@@ -75,12 +82,14 @@ public final class Groups {
 
     /** Asks each broker once. */
     public IdleTimes idleTimes() {
-        Partial<ListIdleGroupsResponse.Group> idle = Partial.fromCoordinators(client, "__consumer_offsets", broker -> {
-            ListIdleGroupsResponse response =
-                    client.call(broker, ListIdleGroupsRequest.builder().build(), ListIdleGroupsResponse.class);
-            ClientException.check(response.errorCode(), "listing the idle groups of broker " + broker, null);
-            return response.groups();
-        });
+        Partial<ListIdleGroupsResponse.Group> idle =
+                Partial.fromCoordinators(client, "__consumer_offsets", "the idle times", probe -> {
+                    ListIdleGroupsResponse response =
+                            probe.askPatiently(ListIdleGroupsRequest.builder().build(), ListIdleGroupsResponse.class);
+                    ClientException.check(
+                            response.errorCode(), "listing the idle groups of broker " + probe.id(), null);
+                    return response.groups();
+                });
         Map<String, Duration> byGroup = new HashMap<>();
         idle.items().forEach(group -> byGroup.put(group.groupId(), Duration.ofMillis(group.idleMs())));
         return new IdleTimes(byGroup, idle.missingBrokers());
@@ -116,14 +125,16 @@ public final class Groups {
         return new Partial<>(readers, all.missingBrokers(), all.leaderless());
     }
 
-    private static void addAvailable(GroupInspector inspector, List<Listed> batch) {
+    private void addAvailable(GroupInspector inspector, List<Listed> batch) {
         try {
             add(inspector, batch);
         } catch (ClientException e) {
             if (!e.isDenial() && !e.retriable()) {
                 throw e;
             }
-            if (e.isDenial() && batch.size() > 1) {
+            if (!e.isDenial()) {
+                client.brokers().warn(batch.get(0).coordinator(), e, "the details of groups");
+            } else if (batch.size() > 1) {
                 // One group that reads a forbidden topic must not hide the others.
                 batch.forEach(group -> addAvailable(inspector, List.of(group)));
             }
@@ -148,9 +159,8 @@ public final class Groups {
 
     /** Describes a group, if it exists. */
     public Optional<Group> find(String id) {
-        return client.retrying(() -> {
+        return client.brokers().askCoordinator(id, coordinator -> {
             GroupInspector inspector = new GroupInspector(client);
-            int coordinator = client.coordinator(id);
             // Each type has its own request, which does not find groups of the others.
             for (GroupType type : GroupType.values()) {
                 if (inspector.add(coordinator, type, List.of(id))) {
@@ -196,8 +206,8 @@ public final class Groups {
     /** Deletes a group that has no members, with its offsets. */
     public void delete(String id) {
         DeleteGroupsRequest request = new DeleteGroupsRequest(List.of(id));
-        client.retry(() -> {
-            DeleteGroupsResponse.Group result = client.call(client.coordinator(id), request, DeleteGroupsResponse.class)
+        client.brokers().askCoordinator(id, coordinator -> {
+            DeleteGroupsResponse.Group result = client.call(coordinator, request, DeleteGroupsResponse.class)
                     .results()
                     .get(0);
             short code = result.errorCode();
@@ -208,6 +218,7 @@ public final class Groups {
                         default -> result.errorMessage();
                     };
             client.check(code, "deleting group " + id, detail, Operation.DELETE.onGroup(id));
+            return result;
         });
     }
 }

@@ -3,9 +3,9 @@ package io.flotilla.client.mirror;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.ApiVersionsRequest;
@@ -13,7 +13,6 @@ import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.MetadataResponse;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,28 +100,19 @@ public final class Mirrors {
     /** Asks every broker once. Fails if none answers. */
     public MirrorStatus status() {
         requireSupport();
-        MetadataResponse cluster = client.retrying(() -> client.metadata(List.of(), false));
-        List<DescribeMirrorsResponse.Link> reports = new ArrayList<>();
-        List<Integer> missing = new ArrayList<>();
-        for (MetadataResponse.Broker broker : cluster.brokers()) {
-            try {
-                reports.addAll(links(client.probe(
-                        broker.nodeId(),
-                        new HostPort(broker.host(), broker.port()),
-                        ALL_LINKS,
-                        DescribeMirrorsResponse.class)));
-            } catch (ClientException e) {
-                missing.add(broker.nodeId());
-                if (!e.retriable() || missing.size() == cluster.brokers().size()) {
-                    throw e;
-                }
-            }
+        BrokerSurvey<List<DescribeMirrorsResponse.Link>> survey =
+                client.brokers().askAll(probe -> links(probe.ask(ALL_LINKS, DescribeMirrorsResponse.class)));
+        if (survey.answers().isEmpty()) {
+            survey.requireAll();
         }
+        List<DescribeMirrorsResponse.Link> reports = survey.orWarn("the mirrors' status").values().stream()
+                .flatMap(List::stream)
+                .toList();
         Map<TopicPartition, Integer> epochs =
                 reports.isEmpty() ? Map.of() : leaderEpochs(client.retrying(() -> client.metadata(null, false)));
         return new MirrorStatus(
                 MirrorReports.merge(reports, (partition, epoch) -> epoch >= epochs.getOrDefault(partition, 0)),
-                List.copyOf(missing));
+                List.copyOf(survey.failures().keySet()));
     }
 
     /** No report is current for a partition without a leader. */

@@ -41,8 +41,8 @@ public final class DeadLetterReader {
         try {
             this.fetcher = new Fetcher(client, List.of(queue.topic()), Isolation.READ_UNCOMMITTED);
             List<TopicPartition> partitions = fetcher.directory().partitions();
-            Map<TopicPartition, Long> sent =
-                    client.retrying(() -> new CommittedOffsets(client, client.coordinator(queue.redriveId()), stable)
+            Map<TopicPartition, Long> sent = client.brokers()
+                    .askCoordinator(queue.redriveId(), coordinator -> new CommittedOffsets(client, coordinator, stable)
                             .read(queue.redriveId(), partitions, fetcher.directory()));
             SortedMap<TopicPartition, Long> starts = new Offsets(client).at(partitions, new Position.Start());
             this.ends = new Offsets(client).at(partitions, new Position.End());

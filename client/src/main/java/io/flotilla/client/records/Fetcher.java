@@ -219,24 +219,8 @@ public final class Fetcher {
     }
 
     private FetchRequest request(List<TopicPartition> partitions, int waitMs) {
-        return FetchRequest.builder()
-                .maxWaitMs(waitMs)
-                .minBytes(1)
-                .isolationLevel(isolation.code())
-                .maxBytes(MAX_BYTES)
-                .topics(TopicPartition.nest(
-                        partitions,
-                        partition -> FetchRequest.Partition.builder()
-                                .partition(partition.partition())
-                                .fetchOffset(positions.get(partition))
-                                .partitionMaxBytes(PARTITION_BYTES)
-                                .build(),
-                        (topic, asked) -> FetchRequest.Topic.builder()
-                                .topic(topic)
-                                .topicId(directory.id(topic))
-                                .partitions(asked)
-                                .build()))
-                .build();
+        return new FetchLimits(isolation, waitMs, MAX_BYTES, PARTITION_BYTES)
+                .request(partitions, positions::get, directory::id);
     }
 
     private boolean deliver(TopicPartition partition, FetchResponse.Partition fetched, RecordHandler handler) {

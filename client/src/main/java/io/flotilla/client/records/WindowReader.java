@@ -88,21 +88,8 @@ record WindowReader(
     }
 
     private FetchResponse.Partition fetch(long offset, Isolation isolation, int waitMs, int bytes) {
-        FetchRequest request = FetchRequest.builder()
-                .maxWaitMs(waitMs)
-                .minBytes(1)
-                .maxBytes(bytes)
-                .isolationLevel(isolation.code())
-                .topics(List.of(FetchRequest.Topic.builder()
-                        .topic(partition.topic())
-                        .topicId(directory.id(partition.topic()))
-                        .partitions(List.of(FetchRequest.Partition.builder()
-                                .partition(partition.partition())
-                                .fetchOffset(offset)
-                                .partitionMaxBytes(bytes)
-                                .build()))
-                        .build()))
-                .build();
+        FetchRequest request = new FetchLimits(isolation, waitMs, bytes, bytes)
+                .request(List.of(partition), only -> offset, directory::id);
         int maxBytes = RecordBrowser.MAX_BATCH_BYTES + ClippedFrame.HEAD_BYTES;
         FetchResponse response =
                 client.callClipped(directory.leader(partition), request, FetchResponse.class, maxBytes);

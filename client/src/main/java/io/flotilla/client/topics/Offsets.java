@@ -5,8 +5,8 @@ import io.flotilla.client.Isolation;
 import io.flotilla.client.Position;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;
 import java.util.Collection;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class Offsets {
         });
     }
 
-    /** Asks once, and leaves out the partitions without an answer: a description must not wait for a broker that is down. */
+    /** Asks once, leaves out the partitions without an answer, and warns of their leaders: a description must not wait for them. */
     public SortedMap<TopicPartition, Long> available(
             TopicDirectory directory, Collection<TopicPartition> partitions, long timestamp) {
         return available(directory, partitions, timestamp, Isolation.READ_UNCOMMITTED);
@@ -89,96 +89,47 @@ public final class Offsets {
             long timestamp,
             Isolation isolation,
             BiConsumer<TopicPartition, ClientException> failed) {
-        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
-        directory.byLeader(partitions).forEach((leader, led) -> {
-            try {
-                ListOffsetsResponse response = ask(leader, led, timestamp, isolation);
-                collect(response, offsets);
-                forEachFailure(response, timestamp >= 0 ? directory : null, failed);
-            } catch (ClientException e) {
-                if (!e.retriable()) {
-                    throw e;
-                }
-                led.forEach(partition -> failed.accept(partition, e));
-            }
-        });
-        return offsets;
+        SortedMap<Integer, List<TopicPartition>> byLeader = directory.byLeader(partitions);
+        BrokerSurvey<ListOffsetsResponse> survey = new OffsetQuery(timestamp, isolation).ask(client, byLeader);
+        Collection<ListOffsetsResponse> responses = survey.orWarn("the offsets").values();
+        survey.failures().forEach((leader, failure) -> byLeader.getOrDefault(leader, List.of())
+                .forEach(partition -> failed.accept(partition, failure)));
+        // Only a search by time may need the object store.
+        return collect(responses, timestamp >= 0 ? directory : null, failed);
     }
 
     private SortedMap<TopicPartition, Long> list(
             Collection<TopicPartition> partitions, long timestamp, Isolation isolation) {
         return client.retrying(() -> {
-            SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
             TopicDirectory directory = TopicDirectory.covering(client, partitions);
-            directory.byLeader(partitions).forEach((leader, led) -> {
-                ListOffsetsResponse response = ask(leader, led, timestamp, isolation);
-                check(response, directory);
-                collect(response, offsets);
+            BrokerSurvey<ListOffsetsResponse> survey =
+                    new OffsetQuery(timestamp, isolation).ask(client, directory.byLeader(partitions));
+            return collect(survey.requireAll().answers().values(), directory, (partition, failure) -> {
+                throw failure;
             });
-            return offsets;
         });
     }
 
-    private ListOffsetsResponse ask(int leader, List<TopicPartition> partitions, long timestamp, Isolation isolation) {
-        ListOffsetsRequest request = ListOffsetsRequest.builder()
-                .replicaId(-1)
-                .isolationLevel(isolation.code())
-                .topics(TopicPartition.nest(
-                        partitions,
-                        partition -> new ListOffsetsRequest.Partition(partition.partition(), -1, timestamp),
-                        ListOffsetsRequest.Topic::new))
-                .timeoutMs(client.timeoutMs())
-                .build();
-        return client.call(leader, request, ListOffsetsResponse.class);
-    }
-
-    private void check(ListOffsetsResponse response, TopicDirectory directory) {
-        for (ListOffsetsResponse.Topic topic : response.topics()) {
-            for (ListOffsetsResponse.Partition partition : topic.partitions()) {
-                client.check(
-                        partition.errorCode(),
-                        "asking for offsets of " + topic.name() + "-" + partition.partitionIndex(),
-                        StoreOutage.behind(
-                                partition.errorCode(),
-                                client,
-                                directory,
-                                new TopicPartition(topic.name(), partition.partitionIndex())),
-                        Operation.DESCRIBE.onTopic(topic.name()));
-            }
-        }
-    }
-
-    /** @param searched null unless it is a search by time, the only look-up that may need the object store */
-    private void forEachFailure(
-            ListOffsetsResponse response,
+    /** @param searched null if a storage error cannot come from the object store */
+    private SortedMap<TopicPartition, Long> collect(
+            Collection<ListOffsetsResponse> responses,
             @Nullable TopicDirectory searched,
             BiConsumer<TopicPartition, ClientException> failed) {
-        for (ListOffsetsResponse.Topic topic : response.topics()) {
-            for (ListOffsetsResponse.Partition answer : topic.partitions()) {
-                TopicPartition partition = new TopicPartition(topic.name(), answer.partitionIndex());
-                try {
-                    String outage = searched == null
-                            ? null
-                            : StoreOutage.behind(answer.errorCode(), client, searched, partition);
-                    client.check(
-                            answer.errorCode(),
-                            "asking for offsets of " + partition,
-                            outage,
-                            Operation.DESCRIBE.onTopic(topic.name()));
-                } catch (ClientException e) {
-                    failed.accept(partition, e);
-                }
+        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+        OffsetQuery.byPartition(responses).forEach((partition, answer) -> {
+            if (answer.offset() >= 0) {
+                offsets.put(partition, answer.offset());
             }
-        }
-    }
-
-    private static void collect(ListOffsetsResponse response, SortedMap<TopicPartition, Long> offsets) {
-        for (ListOffsetsResponse.Topic topic : response.topics()) {
-            for (ListOffsetsResponse.Partition partition : topic.partitions()) {
-                if (partition.offset() >= 0) {
-                    offsets.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
-                }
+            try {
+                client.check(
+                        answer.errorCode(),
+                        "asking for offsets of " + partition,
+                        searched == null ? null : StoreOutage.behind(answer.errorCode(), client, searched, partition),
+                        Operation.DESCRIBE.onTopic(partition.topic()));
+            } catch (ClientException e) {
+                failed.accept(partition, e);
             }
-        }
+        });
+        return offsets;
     }
 }

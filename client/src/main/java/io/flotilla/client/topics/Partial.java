@@ -1,13 +1,13 @@
 package io.flotilla.client.topics;
 
-import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.BrokerProbe;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.MetadataResponse;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,29 +18,21 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Partial<T>(List<T> items, List<Integer> missingBrokers, List<TopicPartition> leaderless) {
-    /** Asks each broker once. */
-    public static <T> Partial<T> fromCoordinators(KafkaClient client, String stateTopic, IntFunction<List<T>> ask) {
+    /** Asks each broker once, and warns that {@code what} lacks the part of those that do not answer. */
+    public static <T> Partial<T> fromCoordinators(
+            KafkaClient client, String stateTopic, String what, Function<BrokerProbe, List<T>> question) {
         // Naming the topic would put a denial into the audit log for most users.
         MetadataResponse cluster = client.retrying(() -> client.metadata(null, false));
-        List<T> items = new ArrayList<>();
-        List<Integer> missing = new ArrayList<>();
-        for (MetadataResponse.Broker broker : cluster.brokers()) {
-            try {
-                items.addAll(ask.apply(broker.nodeId()));
-            } catch (ClientException e) {
-                if (!e.retriable()) {
-                    throw e;
-                }
-                missing.add(broker.nodeId());
-            }
-        }
+        BrokerSurvey<List<T>> survey = client.brokers().askAll(cluster, question);
+        List<T> items =
+                survey.orWarn(what).values().stream().flatMap(List::stream).toList();
         List<TopicPartition> leaderless = cluster.topics().stream()
                 .filter(topic -> stateTopic.equals(topic.name()))
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(partition -> partition.leaderId() < 0)
                 .map(partition -> new TopicPartition(stateTopic, partition.partitionIndex()))
                 .toList();
-        return new Partial<>(items, missing, leaderless);
+        return new Partial<>(items, List.copyOf(survey.failures().keySet()), leaderless);
     }
 
     public boolean isComplete() {

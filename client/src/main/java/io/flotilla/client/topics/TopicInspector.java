@@ -1,7 +1,7 @@
 package io.flotilla.client.topics;
 
-import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,28 +38,31 @@ final class TopicInspector {
         List<TopicPartition> partitions = directory.partitions();
         List<TopicPartition> asked = partitions.stream().filter(withOffsets).toList();
         starts = new Offsets(client).available(directory, asked, Topics.EARLIEST);
-        ends = new Offsets(client).available(directory, asked, Topics.LATEST);
-        if (!withSizes) {
+        // A silent leader delays only the first question.
+        ends = new Offsets(client).available(directory, starts.keySet(), Topics.LATEST);
+        if (!withSizes || !maySeeSizes(client)) {
             return;
         }
         DescribeLogDirsRequest request = new DescribeLogDirsRequest(
                 TopicPartition.nest(partitions, TopicPartition::partition, DescribeLogDirsRequest.Topic::new), false);
-        for (MetadataResponse.Broker broker :
-                client.retrying(() -> client.metadata(List.of(), false)).brokers()) {
-            try {
-                DescribeLogDirsResponse local = client.call(broker.nodeId(), request, DescribeLogDirsResponse.class);
-                if (local.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
-                    // Each further request would be another denial in an audit log.
-                    break;
-                }
-                addSizes(local);
-                addRemoteSizes(client.call(broker.nodeId(), remote, DescribeRemoteResponse.class), directory);
-            } catch (ClientException e) {
-                if (!e.retriable()) {
-                    throw e;
-                }
-            }
+        BrokerSurvey<Sizes> survey = client.brokers()
+                .askAll(probe -> new Sizes(
+                        probe.askPatiently(request, DescribeLogDirsResponse.class),
+                        probe.askIfSupported(remote, DescribeRemoteResponse.class)));
+        for (Sizes answer : survey.orWarn("the sizes of partitions").values()) {
+            addSizes(answer.local());
+            answer.remote().ifPresent(response -> addRemoteSizes(response, directory));
         }
+    }
+
+    private record Sizes(DescribeLogDirsResponse local, Optional<DescribeRemoteResponse> remote) {}
+
+    /** Asks one broker first, because each denial is a line in an audit log. */
+    private static boolean maySeeSizes(KafkaClient client) {
+        var request = new DescribeLogDirsRequest(List.of(), false);
+        return client.retrying(() -> client.call(request, DescribeLogDirsResponse.class))
+                        .errorCode()
+                != ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
     }
 
     static List<TopicDetails> inspect(

@@ -8,6 +8,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.GetTelemetrySubscriptionsRequest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,9 @@ class ConnectedClientsTest {
     @Test
     void doesNotAskAnOlderBroker() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 1)) {
-            assertThat(gaps(kafka)).containsExactly("Broker 1 runs an older release, which cannot list clients.");
+            assertThat(gaps(kafka))
+                    .containsExactly(
+                            "broker 1 runs a release that cannot answer, so the list of clients may be incomplete");
             assertThat(kafka.requests(DescribeClientsRequest.class)).isEmpty();
         }
     }
@@ -23,16 +26,21 @@ class ConnectedClientsTest {
     @Test
     void namesABrokerThatClosesTheConnection() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 1)) {
+            kafka.supports("flotilla.version", Short.MAX_VALUE);
             kafka.on(ApiKey.GET_TELEMETRY_SUBSCRIPTIONS, GetTelemetrySubscriptionsRequest.class, request -> null);
             kafka.on(ApiKey.DESCRIBE_CLIENTS, DescribeClientsRequest.class, request -> null);
 
-            assertThat(gaps(kafka)).containsExactly("Broker 1 did not answer.");
+            assertThat(gaps(kafka))
+                    .containsExactly("broker 1 did not answer, so the list of clients may be incomplete");
         }
     }
 
     private static List<String> gaps(FakeKafka kafka) {
         try (KafkaClient client = KafkaClient.connect(kafka.bootstrap(), 30_000)) {
-            return new ConnectedClients(client).list("").gaps();
+            List<String> warnings = new ArrayList<>();
+            client.brokers().onMissingPart(warnings::add);
+            assertThat(new ConnectedClients(client).list("").items()).isEmpty();
+            return warnings;
         }
     }
 }

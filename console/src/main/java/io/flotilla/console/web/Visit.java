@@ -8,10 +8,12 @@ import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.connection.KafkaClient;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ public final class Visit implements AutoCloseable {
     private final Session session;
     private final Policy policy;
     private final Map<String, List<String>> parameters = new LinkedHashMap<>();
+    private final Set<String> missingParts = new LinkedHashSet<>();
     private Map<String, String> variables = Map.of();
     private Clients.@Nullable Lease lease;
 
@@ -67,8 +70,14 @@ public final class Visit implements AutoCloseable {
         if (lease == null) {
             lease = session.lease(request.remoteHost());
             lease.client().setTimeoutMs(isAction() ? ACTION_TIMEOUT_MS : PAGE_TIMEOUT_MS);
+            lease.client().brokers().onMissingPart(missingParts::add);
         }
         return lease.client();
+    }
+
+    /** Names the brokers whose part this page lacks, in sentences. The layout shows them. */
+    public List<String> missingParts() {
+        return missingParts.stream().map(Formats::sentence).toList();
     }
 
     /** Returns what the user may do. Ask before you offer a button or load a part that needs a right. */

@@ -116,7 +116,7 @@ async function refresh(regions) {
     const html = await request(location.href);
     if (!html) return;
     const page = parse(html);
-    for (const region of regions) {
+    for (const region of [...regions, document.getElementById("incomplete")]) {
       const fresh = page.getElementById(region.id);
       if (fresh) morph(region, fresh);
     }

@@ -3,6 +3,7 @@ package io.flotilla.cli.mirror.check;
 import io.flotilla.broker.mirror.rules.MirroredTopics;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Right;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
@@ -25,16 +26,18 @@ import org.jspecify.annotations.Nullable;
  * @param perBroker an even share, and at least the largest partition
  */
 public record DiskNeed(long oneCopy, long total, int brokers, long perBroker) {
+    private static final String WHAT = "partition sizes, nor see whether ACLs hide topics and groups from this check";
+    private static final Right RIGHT = Operation.DESCRIBE.onCluster();
+
     /** Returns null if no broker tells its sizes. */
     static @Nullable DiskNeed of(Source source, Predicate<String> selected, int brokers) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
         boolean known = false;
-        for (MetadataResponse.Broker broker : source.cluster().brokers()) {
-            known |= source.read(
-                            "partition sizes, nor see whether ACLs hide topics and groups from this check",
-                            Operation.DESCRIBE.onCluster(),
-                            "broker " + broker.nodeId(),
-                            () -> addSizes(source, broker.nodeId(), sizes))
+        var request = new DescribeLogDirsRequest(null, false);
+        var answers =
+                source.readBrokers(WHAT, RIGHT, probe -> probe.askPatiently(request, DescribeLogDirsResponse.class));
+        for (var answer : answers.entrySet()) {
+            known |= source.read(WHAT, RIGHT, "broker " + answer.getKey(), () -> addSizes(answer.getValue(), sizes))
                     .isPresent();
         }
         nameHiddenTopics(source, selected, sizes.keySet());
@@ -53,9 +56,8 @@ public record DiskNeed(long oneCopy, long total, int brokers, long perBroker) {
         return known ? new DiskNeed(oneCopy, total, brokers, Math.max(largest, total / brokers)) : null;
     }
 
-    private static Map<TopicPartition, Long> addSizes(Source source, int broker, Map<TopicPartition, Long> sizes) {
-        DescribeLogDirsResponse response =
-                source.client().call(broker, new DescribeLogDirsRequest(null, false), DescribeLogDirsResponse.class);
+    private static Map<TopicPartition, Long> addSizes(
+            DescribeLogDirsResponse response, Map<TopicPartition, Long> sizes) {
         ClientException.check(response.errorCode(), "describing log directories", null);
         List<DescribeLogDirsResponse.LogDir> directories = response.results();
         if (directories.isEmpty()) {

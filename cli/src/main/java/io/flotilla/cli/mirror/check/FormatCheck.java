@@ -2,14 +2,17 @@ package io.flotilla.cli.mirror.check;
 
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
+import io.flotilla.client.Isolation;
 import io.flotilla.client.Right;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.BrokerSurvey;
+import io.flotilla.client.records.FetchLimits;
+import io.flotilla.client.topics.OffsetQuery;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
-import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.BatchFault;
@@ -45,61 +48,42 @@ final class FormatCheck {
         all.stream()
                 .filter(partition -> directory.leader(partition) < 0)
                 .forEach(partition -> unread(partition, ErrorCode.LEADER_NOT_AVAILABLE));
+        SortedMap<Integer, List<TopicPartition>> byLeader = directory.byLeader(all);
+        BrokerSurvey<ListOffsetsResponse> starts =
+                new OffsetQuery(Topics.EARLIEST, Isolation.READ_UNCOMMITTED).ask(source.client(), byLeader);
+        starts.failures().forEach(this::unread);
         int done = 0;
-        for (Map.Entry<Integer, List<TopicPartition>> led :
-                directory.byLeader(all).entrySet()) {
-            int leader = led.getKey();
+        for (Map.Entry<Integer, ListOffsetsResponse> answer : starts.answers().entrySet()) {
+            int leader = answer.getKey();
             try {
-                SortedMap<TopicPartition, Long> suspects = startsWithoutEpoch(leader, led.getValue());
-                done += led.getValue().size() - suspects.size();
+                SortedMap<TopicPartition, Long> suspects = startsWithoutEpoch(answer.getValue());
+                done += byLeader.getOrDefault(leader, List.of()).size() - suspects.size();
                 for (Map.Entry<TopicPartition, Long> suspect : suspects.entrySet()) {
                     progress.accept((double) done++ / all.size());
                     checkFirstBatch(leader, suspect.getKey(), suspect.getValue());
                 }
             } catch (ClientException e) {
-                source.unread(WHAT, RIGHT, "those that broker " + leader + " leads", e);
+                unread(leader, e);
             }
         }
     }
 
-    private SortedMap<TopicPartition, Long> startsWithoutEpoch(int leader, List<TopicPartition> partitions) {
-        ListOffsetsRequest request = ListOffsetsRequest.builder()
-                .replicaId(-1)
-                .topics(TopicPartition.nest(
-                        partitions,
-                        partition -> new ListOffsetsRequest.Partition(partition.partition(), -1, Topics.EARLIEST),
-                        ListOffsetsRequest.Topic::new))
-                .timeoutMs(source.client().timeoutMs())
-                .build();
+    private SortedMap<TopicPartition, Long> startsWithoutEpoch(ListOffsetsResponse response) {
         SortedMap<TopicPartition, Long> starts = new TreeMap<>();
-        for (ListOffsetsResponse.Topic topic :
-                source.client().call(leader, request, ListOffsetsResponse.class).topics()) {
-            for (ListOffsetsResponse.Partition answer : topic.partitions()) {
-                TopicPartition partition = new TopicPartition(topic.name(), answer.partitionIndex());
-                if (answer.errorCode() != ErrorCode.NONE.code()) {
-                    unread(partition, ErrorCode.of(answer.errorCode()));
-                } else if (answer.leaderEpoch() < 0) {
-                    starts.put(partition, answer.offset());
-                }
+        OffsetQuery.byPartition(List.of(response)).forEach((partition, answer) -> {
+            if (answer.errorCode() != ErrorCode.NONE.code()) {
+                unread(partition, ErrorCode.of(answer.errorCode()));
+            } else if (answer.leaderEpoch() < 0) {
+                starts.put(partition, answer.offset());
             }
-        }
+        });
         return starts;
     }
 
     /** One partition at a time, because only the first of a fetch gets a batch that exceeds the limit. */
     private void checkFirstBatch(int leader, TopicPartition partition, long start) {
-        FetchRequest request = FetchRequest.builder()
-                .maxBytes(1)
-                .topics(List.of(FetchRequest.Topic.builder()
-                        .topic(partition.topic())
-                        .topicId(directory.id(partition.topic()))
-                        .partitions(List.of(FetchRequest.Partition.builder()
-                                .partition(partition.partition())
-                                .fetchOffset(start)
-                                .partitionMaxBytes(1)
-                                .build()))
-                        .build()))
-                .build();
+        FetchRequest request = new FetchLimits(Isolation.READ_UNCOMMITTED, 0, 1, 1)
+                .request(List.of(partition), only -> start, directory::id);
         List<FetchResponse.Partition> answers =
                 source.client().call(leader, request, FetchResponse.class).responses().stream()
                         .flatMap(topic -> topic.partitions().stream())
@@ -127,6 +111,10 @@ final class FormatCheck {
         }
         BatchCursor cursor = new BatchCursor().wrap(fetched.records());
         return cursor.next() == BatchCursor.Step.MALFORMED && cursor.fault() == BatchFault.OLD_MAGIC;
+    }
+
+    private void unread(int leader, ClientException failure) {
+        source.unread(WHAT, RIGHT, "those that broker " + leader + " leads", failure);
     }
 
     private void unread(TopicPartition partition, ErrorCode error) {

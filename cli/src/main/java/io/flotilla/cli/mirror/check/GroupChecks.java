@@ -8,6 +8,7 @@ import io.flotilla.broker.mirror.rules.MirroredTopics;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.groups.CommittedOffsets;
 import io.flotilla.client.groups.ConfiguredGroups;
 import io.flotilla.client.topics.TopicDirectory;
@@ -46,19 +47,8 @@ final class GroupChecks {
 
     static void run(Source source, SourceCheck.Selection selected) {
         GroupChecks checks = new GroupChecks(source, selected);
-        for (MetadataResponse.Broker broker : source.cluster().brokers()) {
-            try {
-                checks.readGroups(broker.nodeId());
-            } catch (ClientException e) {
-                source.unread(
-                        "groups",
-                        e.error() == ErrorCode.GROUP_AUTHORIZATION_FAILED
-                                ? Operation.DESCRIBE.onGroup("*")
-                                : Operation.DESCRIBE.onCluster(),
-                        "broker " + broker.nodeId(),
-                        e);
-            }
-        }
+        source.readBrokers("groups", Operation.DESCRIBE.onCluster(), GroupChecks::list)
+                .forEach(checks::readGroups);
         checks.checkTopics();
         source.read(
                         "the settings of groups",
@@ -68,10 +58,14 @@ final class GroupChecks {
                 .ifPresent(checks::checkSettings);
     }
 
-    private void readGroups(int broker) {
+    private static ListGroupsResponse list(BrokerProbe probe) {
         ListGroupsResponse response =
-                source.client().call(broker, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+                probe.askPatiently(ListGroupsRequest.builder().build(), ListGroupsResponse.class);
         ClientException.check(response.errorCode(), "listing them", null);
+        return response;
+    }
+
+    private void readGroups(int broker, ListGroupsResponse response) {
         List<String> consumers = new ArrayList<>();
         for (ListGroupsResponse.Group group : response.groups()) {
             String id = group.groupId();
@@ -99,7 +93,11 @@ final class GroupChecks {
             }
         }
         if (!topics().allMatch(selected.topics())) {
-            readOffsets(broker, consumers);
+            try {
+                readOffsets(broker, consumers);
+            } catch (ClientException e) {
+                source.unread("groups", Operation.DESCRIBE.onGroup("*"), "broker " + broker, e);
+            }
         }
     }
 

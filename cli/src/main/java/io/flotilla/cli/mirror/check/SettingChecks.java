@@ -9,11 +9,11 @@ import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
+import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeConfigsResponse.Config;
-import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.MetadataResponse.Topic;
 import java.util.HashMap;
 import java.util.List;
@@ -157,25 +157,25 @@ final class SettingChecks {
     }
 
     static void checkBrokers(Source source) {
-        for (MetadataResponse.Broker broker : source.cluster().brokers()) {
-            source.read(
-                            "broker settings, which also show whether delegation tokens are on",
-                            Operation.DESCRIBE_CONFIGS.onCluster(),
-                            "broker " + broker.nodeId(),
-                            () -> brokerConfigs(source, broker.nodeId()))
-                    .orElse(List.of())
-                    .forEach(config -> {
-                        DefaultChecks.checkBroker(config, source.findings());
-                        if (config.configSource() != DEFAULT_SOURCE) {
-                            checkBrokerSetting(config, source.findings());
-                        }
-                    });
-        }
+        source
+                .readBrokers(
+                        "broker settings, which also show whether delegation tokens are on",
+                        Operation.DESCRIBE_CONFIGS.onCluster(),
+                        SettingChecks::brokerConfigs)
+                .values()
+                .stream()
+                .flatMap(List::stream)
+                .forEach(config -> {
+                    DefaultChecks.checkBroker(config, source.findings());
+                    if (config.configSource() != DEFAULT_SOURCE) {
+                        checkBrokerSetting(config, source.findings());
+                    }
+                });
     }
 
-    private static List<Config> brokerConfigs(Source source, int id) {
-        DescribeConfigsResponse.Resource result = source.client()
-                .call(id, request(BROKER, List.of(Integer.toString(id))), DescribeConfigsResponse.class)
+    private static List<Config> brokerConfigs(BrokerProbe probe) {
+        DescribeConfigsResponse.Resource result = probe.askPatiently(
+                        request(BROKER, List.of(Integer.toString(probe.id()))), DescribeConfigsResponse.class)
                 .results()
                 .get(0);
         ClientException.check(result.errorCode(), "describing them", result.errorMessage());

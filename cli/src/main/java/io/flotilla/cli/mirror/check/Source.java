@@ -3,10 +3,15 @@ package io.flotilla.cli.mirror.check;
 import io.flotilla.cli.mirror.check.Findings.Level;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;
+import io.flotilla.client.connection.BrokerProbe;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -41,6 +46,17 @@ record Source(KafkaClient client, MetadataResponse cluster, List<MetadataRespons
             unread(what, right, name, e);
             return Optional.empty();
         }
+    }
+
+    /** Returns the answers of the brokers by id, and records the others as unchecked. */
+    <T> Map<Integer, T> readBrokers(String what, Right right, Function<BrokerProbe, T> question) {
+        return read(what, right, CLUSTER, () -> {
+                    BrokerSurvey<T> survey = client.brokers().askAll(cluster, question);
+                    survey.warn("this check");
+                    survey.failures().forEach((id, failure) -> unread(what, right, "broker " + id, failure));
+                    return survey.answers();
+                })
+                .orElseGet(TreeMap::new);
     }
 
     void unread(String what, Right right, String name, ClientException cause) {

@@ -3,18 +3,15 @@ package io.flotilla.client.mirror.back;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.TopicPartition;
-import io.flotilla.client.connection.BrokerConnection;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.CommittedOffsets;
+import io.flotilla.client.topics.OffsetQuery;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.ApiMessage;
-import io.flotilla.wire.message.ListOffsetsRequest;
-import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +21,6 @@ import java.util.function.Function;
 
 /** One of the two clusters, with its leaders as of the last {@link #refresh}. Each call is one attempt. For one thread. */
 final class ClusterView {
-    private static final int CONSUMER = -1;
 
     /** For this replica id, Kafka also counts records that it has not replicated yet. */
     private static final int DEBUGGER = -2;
@@ -54,47 +50,44 @@ final class ClusterView {
         return directory;
     }
 
-    /** Sends a request to each leader of the partitions, and only then waits for the responses. */
+    /** Sends a request to each leader of the partitions, once. Throws unless all answer. */
     <R extends ApiMessage> List<R> askLeaders(
             Collection<TopicPartition> partitions,
             int maxVersion,
             Function<List<TopicPartition>, ApiMessage> request,
             Class<R> type) {
+        return List.copyOf(client.brokers()
+                .askLeaders(byLeader(partitions), maxVersion, request, type)
+                .requireAll()
+                .answers()
+                .values());
+    }
+
+    private Map<Integer, List<TopicPartition>> byLeader(Collection<TopicPartition> partitions) {
         for (TopicPartition partition : partitions) {
             if (directory.leader(partition) < 0) {
                 throw ClientException.network(partition + " has no leader in " + name);
             }
         }
-        Map<BrokerConnection, BrokerConnection.Sent> sent = new HashMap<>();
-        try {
-            directory.byLeader(partitions).forEach((leader, led) -> {
-                BrokerConnection connection = client.connection(leader);
-                sent.put(connection, connection.sendUpTo(maxVersion, request.apply(led), client.timeoutMs()));
-            });
-            List<R> responses = new ArrayList<>();
-            sent.forEach((connection, each) -> responses.add(connection.receive(each, type, client.timeoutMs())));
-            return responses;
-        } catch (ClientException e) {
-            sent.keySet().forEach(BrokerConnection::close);
-            throw e;
-        }
+        return directory.byLeader(partitions);
     }
 
     Map<TopicPartition, Long> starts(Collection<TopicPartition> partitions) {
-        return offsets(partitions, CONSUMER, Topics.EARLIEST, Isolation.READ_UNCOMMITTED);
+        return offsets(partitions, new OffsetQuery(Topics.EARLIEST, Isolation.READ_UNCOMMITTED));
     }
 
     Map<TopicPartition, Long> stableEnds(Collection<TopicPartition> partitions) {
-        return offsets(partitions, CONSUMER, Topics.LATEST, Isolation.READ_COMMITTED);
+        return offsets(partitions, new OffsetQuery(Topics.LATEST, Isolation.READ_COMMITTED));
     }
 
     Map<TopicPartition, Long> highWatermarks(Collection<TopicPartition> partitions) {
-        return offsets(partitions, CONSUMER, Topics.LATEST, Isolation.READ_UNCOMMITTED);
+        return offsets(partitions, new OffsetQuery(Topics.LATEST, Isolation.READ_UNCOMMITTED));
     }
 
     /** Returns where the next records would land. Fails, retriably, while a high watermark hides an earlier write. */
     Map<TopicPartition, Long> settledEnds(Collection<TopicPartition> partitions) {
-        Map<TopicPartition, Long> written = offsets(partitions, DEBUGGER, Topics.LATEST, Isolation.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> written =
+                offsets(partitions, new OffsetQuery(Topics.LATEST, Isolation.READ_UNCOMMITTED, DEBUGGER));
         Map<TopicPartition, Long> replicated = highWatermarks(partitions);
         written.forEach((partition, end) -> {
             if (replicated.getOrDefault(partition, 0L) < end) {
@@ -104,27 +97,14 @@ final class ClusterView {
         return replicated;
     }
 
-    private Map<TopicPartition, Long> offsets(
-            Collection<TopicPartition> partitions, int replica, long timestamp, Isolation isolation) {
-        Function<List<TopicPartition>, ApiMessage> request = led -> ListOffsetsRequest.builder()
-                .replicaId(replica)
-                .isolationLevel(isolation.code())
-                .topics(TopicPartition.nest(
-                        led,
-                        each -> new ListOffsetsRequest.Partition(each.partition(), -1, timestamp),
-                        ListOffsetsRequest.Topic::new))
-                .timeoutMs(client.timeoutMs())
-                .build();
+    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetQuery query) {
+        var responses =
+                query.ask(client, byLeader(partitions)).requireAll().answers().values();
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (var response : askLeaders(partitions, Short.MAX_VALUE, request, ListOffsetsResponse.class)) {
-            for (var topic : response.topics()) {
-                for (var answer : topic.partitions()) {
-                    TopicPartition partition = new TopicPartition(topic.name(), answer.partitionIndex());
-                    ClientException.check(answer.errorCode(), "asking " + name + " for offsets of " + partition, null);
-                    offsets.put(partition, answer.offset());
-                }
-            }
-        }
+        OffsetQuery.byPartition(responses).forEach((partition, answer) -> {
+            ClientException.check(answer.errorCode(), "asking " + name + " for offsets of " + partition, null);
+            offsets.put(partition, answer.offset());
+        });
         return offsets;
     }
 

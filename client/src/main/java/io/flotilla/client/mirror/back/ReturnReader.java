@@ -4,6 +4,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.records.FetchLimits;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
@@ -87,25 +88,9 @@ final class ReturnReader {
 
     private FetchRequest request(List<TopicPartition> led, Map<TopicPartition, PendingWrites> byId) {
         int share = (int) Math.min(PARTITION_BYTES, FETCH_BYTES / byId.size());
-        return FetchRequest.builder()
-                .maxWaitMs(WAIT_MS)
-                .minBytes(1)
-                .maxBytes(share * led.size())
-                .isolationLevel(Isolation.READ_COMMITTED.code())
-                .topics(TopicPartition.nest(
-                        led,
-                        id -> FetchRequest.Partition.builder()
-                                .partition(id.partition())
-                                .fetchOffset(
-                                        Objects.requireNonNull(byId.get(id)).end())
-                                .partitionMaxBytes(Math.max(share, MIN_PARTITION_BYTES))
-                                .build(),
-                        (topic, partitions) -> FetchRequest.Topic.builder()
-                                .topic(topic)
-                                .topicId(here.directory().id(topic))
-                                .partitions(partitions)
-                                .build()))
-                .build();
+        return new FetchLimits(
+                        Isolation.READ_COMMITTED, WAIT_MS, share * led.size(), Math.max(share, MIN_PARTITION_BYTES))
+                .request(led, id -> Objects.requireNonNull(byId.get(id)).end(), here.directory()::id);
     }
 
     private void take(PendingWrites pending, FetchResponse.Partition fetched) {

@@ -5,6 +5,7 @@ import io.flotilla.client.Isolation;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.OffsetQuery;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.fetched.RecordDigests;
 import io.flotilla.wire.fetched.RecordDigests.Page;
@@ -16,21 +17,20 @@ import io.flotilla.wire.record.InvalidBatchException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A side that the command reads itself, as a consumer. */
 final class FetchedSide implements Side {
     private static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
 
-    private final Leaders leaders;
     private final KafkaClient client;
     private final TopicPartition partition;
     private final String doing;
     private final RecordDigests digests;
 
-    FetchedSide(Leaders leaders, TopicPartition partition, String name, byte[] secret) {
-        this.leaders = leaders;
-        this.client = leaders.client();
+    FetchedSide(KafkaClient client, TopicPartition partition, String name, byte[] secret) {
+        this.client = client;
         this.partition = partition;
         this.doing = "reading the " + name;
         this.digests = new RecordDigests(secret, partition.toString(), MAX_DECOMPRESSED_BYTES);
@@ -38,22 +38,20 @@ final class FetchedSide implements Side {
 
     @Override
     public Bounds bounds() {
-        return leaders.ask(partition, (leader, topicId) -> {
+        return askLeader((leader, topicId) -> {
             long start = offset(leader, Topics.EARLIEST, Isolation.READ_UNCOMMITTED);
             long stable = offset(leader, Topics.LATEST, Isolation.READ_COMMITTED);
             return new Bounds(start, stable, stable, offset(leader, Topics.LATEST, Isolation.READ_UNCOMMITTED));
         });
     }
 
+    private <T> T askLeader(BiFunction<Integer, UUID, T> attempt) {
+        return client.retrying(() -> client.brokers().askLeader(partition, Operation.READ, attempt));
+    }
+
     private long offset(int leader, long timestamp, Isolation isolation) {
-        ListOffsetsRequest request = ListOffsetsRequest.builder()
-                .replicaId(-1)
-                .isolationLevel(isolation.code())
-                .topics(List.of(new ListOffsetsRequest.Topic(
-                        partition.topic(),
-                        List.of(new ListOffsetsRequest.Partition(partition.partition(), -1, timestamp)))))
-                .timeoutMs(client.timeoutMs())
-                .build();
+        ListOffsetsRequest request =
+                new OffsetQuery(timestamp, isolation).request(List.of(partition), client.timeoutMs());
         ListOffsetsResponse.Partition answer = client.call(leader, request, ListOffsetsResponse.class)
                 .topics()
                 .get(0)
@@ -65,8 +63,7 @@ final class FetchedSide implements Side {
 
     @Override
     public @Nullable Page read(long offset) {
-        return leaders.ask(partition, (leader, topicId) -> fetch(leader, topicId, offset))
-                .orElse(null);
+        return askLeader((leader, topicId) -> fetch(leader, topicId, offset)).orElse(null);
     }
 
     private Optional<Page> fetch(int leader, UUID topicId, long offset) {

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class LeaderDigests {
     private static final long BOUNDS = -1;
 
-    private final Leaders leaders;
+    private final KafkaClient client;
     private final String link;
     private final TopicPartition partition;
 
     /** Of the last digests. */
     private @Nullable Long secretId;
 
-    LeaderDigests(Leaders leaders, String link, TopicPartition partition) {
-        this.leaders = leaders;
+    LeaderDigests(KafkaClient client, String link, TopicPartition partition) {
+        this.client = client;
         this.link = link;
         this.partition = partition;
     }
@@ -72,23 +72,22 @@ final class LeaderDigests {
         String doing = source ? "reading the source" : "reading the mirror";
         DigestMirrorRequest request =
                 new DigestMirrorRequest(link, partition.topic(), partition.partition(), source, offset);
-        return leaders.ask(partition, (leader, topicId) -> {
-            DigestMirrorResponse answer = leaders.client().call(leader, request, DigestMirrorResponse.class);
+        return client.retrying(() -> client.brokers().askLeader(partition, Operation.READ, (leader, topicId) -> {
+            DigestMirrorResponse answer = client.call(leader, request, DigestMirrorResponse.class);
             if (offset != BOUNDS && answer.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
                 return answer;
             }
-            leaders.client()
-                    .check(
-                            answer.errorCode(),
-                            doing,
-                            answer.errorMessage(),
-                            Operation.DESCRIBE.onCluster(),
-                            Operation.READ.onTopic(partition.topic()));
+            client.check(
+                    answer.errorCode(),
+                    doing,
+                    answer.errorMessage(),
+                    Operation.DESCRIBE.onCluster(),
+                    Operation.READ.onTopic(partition.topic()));
             if (offset != BOUNDS && answer.pauseMs() == 0 && answer.nextOffset() <= offset) {
                 throw ClientException.of(
                         ErrorCode.REQUEST_TIMED_OUT, doing, "it sends no records from offset " + offset);
             }
             return answer;
-        });
+        }));
     }
 }

@@ -58,24 +58,22 @@ public final class MirrorVerification {
                 topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
         List<Result> results = new ArrayList<>();
         for (MirrorTopic topic : topics) {
-            Leaders here = new Leaders(cluster, topic.name());
-            Leaders there = source == null ? null : new Leaders(source, topic.name());
             boolean promoted = topic.stage() == MirrorStage.OPENING || topic.stage() == MirrorStage.PROMOTED;
             for (int i = 0; i < topic.partitions().size(); i++, done++) {
-                results.add(attempt(new TopicPartition(topic.name(), i), promoted, here, there));
+                results.add(attempt(new TopicPartition(topic.name(), i), promoted));
             }
         }
         return results;
     }
 
-    private Result attempt(TopicPartition partition, boolean promoted, Leaders here, @Nullable Leaders there) {
+    private Result attempt(TopicPartition partition, boolean promoted) {
         if (unreachable >= MAX_UNREACHABLE_IN_A_ROW) {
             return new Result(
                     partition, null, "not tried, because " + unreachable + " partitions in a row could not be reached");
         }
         long startNanos = System.nanoTime();
         try {
-            Comparison comparison = compare(partition, promoted, here, there);
+            Comparison comparison = compare(partition, promoted);
             records += comparison.records();
             unreachable = 0;
             return new Result(partition, comparison, null);
@@ -86,12 +84,12 @@ public final class MirrorVerification {
         }
     }
 
-    private Comparison compare(TopicPartition partition, boolean promoted, Leaders here, @Nullable Leaders there) {
-        LeaderDigests leader = new LeaderDigests(here, link, partition);
+    private Comparison compare(TopicPartition partition, boolean promoted) {
+        LeaderDigests leader = new LeaderDigests(cluster, link, partition);
         DigestMirrorResponse mirror = leader.describe();
         return new PartitionComparer(
-                        there == null ? leader.side(true) : new FetchedSide(there, partition, "source", secret),
-                        there == null ? leader.side(false) : new FetchedSide(here, partition, "mirror", secret),
+                        source == null ? leader.side(true) : new FetchedSide(source, partition, "source", secret),
+                        source == null ? leader.side(false) : new FetchedSide(cluster, partition, "mirror", secret),
                         mirror.compacted(),
                         new PartitionComparer.Limits(MAX_GAPS, promoted ? 0 : COPY_WAIT_MS),
                         (fraction, more) -> progress.at((done + fraction) / partitions, partition, records + more))

@@ -23,8 +23,8 @@ public final class ReturnComparison {
             KafkaClient here, KafkaClient there, TopicPartition partition, boolean compacted, boolean withTimestamps) {
         byte[] secret = new byte[32];
         new SecureRandom().nextBytes(secret);
-        this.source = new FetchedSide(new Leaders(there, partition.topic()), partition, "source", secret);
-        this.mirror = new FetchedSide(new Leaders(here, partition.topic()), partition, "mirror", secret);
+        this.source = new FetchedSide(there, partition, "source", secret);
+        this.mirror = new FetchedSide(here, partition, "mirror", secret);
         this.compacted = compacted;
         this.withTimestamps = withTimestamps;
     }

@@ -1,0 +1,37 @@
+package io.flotilla.client.records;
+
+import io.flotilla.client.Isolation;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.message.FetchRequest;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a consumer's fetch may return. The first batch may exceed both sizes.
+ *
+ * @param waitMs how long the broker waits for a first byte
+ */
+@NullMarked
+public record FetchLimits(Isolation isolation, int waitMs, int maxBytes, int partitionBytes) {
+    /** Builds a request without a session. */
+    public FetchRequest request(
+            List<TopicPartition> partitions, ToLongFunction<TopicPartition> offset, Function<String, UUID> topicId) {
+        return FetchRequest.builder()
+                .maxWaitMs(waitMs)
+                .minBytes(1)
+                .maxBytes(maxBytes)
+                .isolationLevel(isolation.code())
+                .topics(TopicPartition.nest(
+                        partitions,
+                        partition -> FetchRequest.Partition.builder()
+                                .partition(partition.partition())
+                                .fetchOffset(offset.applyAsLong(partition))
+                                .partitionMaxBytes(partitionBytes)
+                                .build(),
+                        (topic, asked) -> new FetchRequest.Topic(topic, topicId.apply(topic), asked)))
+                .build();
+    }
+}
