@@ -1,6 +1,6 @@
 # Changes a mirror link or the stage of its topics. Repeating a request changes nothing more.
 # Answered by the metadata leader. Needs ALTER on the cluster.
-api 32080 AlterMirror versions 0 flexible 0+
+api 32080 AlterMirror versions 0 flexible 0+ forCommands onController
 request
   link            string
   action          int8             # 0 create, 1 update, 2 pause, 3 resume, 4 delete, 5 promote, 6 cancel a promotion, 7 fail over, 8 hold a promotion

@@ -1,6 +1,6 @@
 # A partition's leader tells the metadata leader that the partition's replicas are those it was assigned, and that this is
 # committed in the partition's Raft group. Private to brokers.
-api 32013 AssignmentReached versions 0 flexible 0+
+api 32013 AssignmentReached versions 0 flexible 0+ onController
 
 request
   topicId           uuid

@@ -2,7 +2,7 @@
 # The metadata leader answers. Each request needs ALTER on the cluster.
 
 # Sums up the saved partitions of a topic. Counts are of offsets.
-api 32140 DescribeSavedTopic versions 0 flexible 0+
+api 32140 DescribeSavedTopic versions 0 flexible 0+ forCommands onController
 request
   clusterId          string
   topicId            uuid
@@ -19,7 +19,7 @@ response
   addedAtOrigin      int64         # likewise; this topic lacks them
 
 # Finds what would be unsafe about restoring these topics together. Changes nothing.
-api 32141 CheckRestore versions 0 flexible 0+
+api 32141 CheckRestore versions 0 flexible 0+ forCommands onController
 request
   clusterId          string
   backupId           uuid          # zero if it saved only tiered topics
@@ -37,7 +37,7 @@ response
   skippedWork        []string      # likewise: why applications may skip input whose output is lost
 
 # Records that a restore of all topics of a backup has run to its end.
-api 32142 FinishRestore versions 0 flexible 0+
+api 32142 FinishRestore versions 0 flexible 0+ forCommands onController
 request
   clusterId          string
   backupId           uuid

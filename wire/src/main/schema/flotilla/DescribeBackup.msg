@@ -1,6 +1,6 @@
 # How far one broker has saved what it leads to the object store. Needs DESCRIBE on the cluster.
 # A lag is the age of the oldest unsaved change, and 0 if there is none.
-api 32076 DescribeBackup versions 0 flexible 0+
+api 32076 DescribeBackup versions 0 flexible 0+ forCommands
 request
   spotCheck        bool tag 0      # first look for a few saved objects in the store, for up to a second
   onlyAlerts       bool tag 1      # leave out lags, topics and partitions

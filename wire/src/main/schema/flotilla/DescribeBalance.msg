@@ -1,5 +1,5 @@
 # The brokers, their load and the replica moves in progress, as the metadata leader sees them. Needs DESCRIBE on the cluster.
-api 32051 DescribeBalance versions 0 flexible 0+
+api 32051 DescribeBalance versions 0 flexible 0+ forCommands onController
 request
   maxMoves         int32 = 1000  # limits the list of moves, not the totals
 response

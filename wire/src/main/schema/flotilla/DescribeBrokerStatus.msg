@@ -1,6 +1,6 @@
 # What one broker knows about itself, for the health check. It asks no other broker, so it also answers while it is cut off.
 # Add later facts as tagged fields.
-api 32097 DescribeBrokerStatus versions 0 flexible 0+
+api 32097 DescribeBrokerStatus versions 0 flexible 0+ forCommands
 request
 response
   errorCode      int16

@@ -1,5 +1,5 @@
 # The metrics that one client has pushed to one broker. Needs DESCRIBE on the cluster.
-api 32085 DescribeClientMetrics versions 0 flexible 0+
+api 32085 DescribeClientMetrics versions 0 flexible 0+ forCommands
 request
   user      string  # these three as DescribeClients names them
   clientId  string

@@ -1,5 +1,5 @@
 # The clients that are connected to one broker. Needs DESCRIBE on the cluster.
-api 32084 DescribeClients versions 0 flexible 0+
+api 32084 DescribeClients versions 0 flexible 0+ forCommands
 request
   search  string  # only clients with this text in one of their five names, in any case
   only    Names?  # if not null, only the client with exactly these names

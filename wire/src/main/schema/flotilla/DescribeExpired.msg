@@ -1,5 +1,5 @@
 # The records that this broker, as their leader, let expire before a group had finished them.
-api 32171 DescribeExpired versions 0 flexible 0+
+api 32171 DescribeExpired versions 0 flexible 0+ forCommands
 
 request
   groupId  string

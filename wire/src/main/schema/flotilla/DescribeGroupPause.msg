@@ -1,6 +1,6 @@
 # Whether a group is paused, and what its pause still waits for. The broker first catches up with the cluster metadata,
 # also if it then answers NOT_COORDINATOR. If it cannot, and knows of no pause, it answers COORDINATOR_NOT_AVAILABLE.
-api 32160 DescribeGroupPause versions 0 flexible 0+
+api 32160 DescribeGroupPause versions 0 flexible 0+ forCommands
 request
   groupId        string
 response

@@ -1,5 +1,5 @@
 # The memory pools of one broker that need an operator's attention.
-api 32095 DescribeMemory versions 0 flexible 0+
+api 32095 DescribeMemory versions 0 flexible 0+ forCommands
 request
 response
   errorCode      int16

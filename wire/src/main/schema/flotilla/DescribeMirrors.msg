@@ -1,5 +1,5 @@
 # What one broker knows of mirroring; a full picture takes every broker's answer. Needs DESCRIBE on the cluster.
-api 32081 DescribeMirrors versions 0 flexible 0+
+api 32081 DescribeMirrors versions 0 flexible 0+ forCommands
 request
   link                string? = null   # null: all
 response

@@ -1,5 +1,5 @@
 # What a share group's unfinished records are doing. Any broker answers, for the topics that the sender may describe.
-api 32064 DescribeQueue versions 0 flexible 0+
+api 32064 DescribeQueue versions 0 flexible 0+ forCommands
 
 request
   groupId  string

@@ -1,5 +1,5 @@
 # What one broker knows of the object store. Needs DESCRIBE on the cluster.
-api 32073 DescribeRemote versions 0 flexible 0+
+api 32073 DescribeRemote versions 0 flexible 0+ forCommands
 request
   topicIds         []uuid
 response

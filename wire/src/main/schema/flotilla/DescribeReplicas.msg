@@ -1,6 +1,6 @@
 # What a broker knows of its replicas, for people: asked of every broker that has one by `flotilla partition explain` and
 # `recover`. Answered by replicas in any condition.
-api 32020 DescribeReplicas versions 0 flexible 0+
+api 32020 DescribeReplicas versions 0 flexible 0+ forCommands
 
 request
   topics             []Topic?        # null: all, that of the cluster metadata included

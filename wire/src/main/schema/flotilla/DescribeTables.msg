@@ -1,5 +1,5 @@
 # The Iceberg tables of the topics whose partition 0 this broker leads. A number that is unknown is -1.
-api 32125 DescribeTables versions 0 flexible 0+
+api 32125 DescribeTables versions 0 flexible 0+ forCommands
 request
   topic            string   # empty: all
 response

@@ -1,5 +1,5 @@
 # One broker's counters, from which the console draws its charts. Needs DESCRIBE on the cluster.
-api 32036 DescribeTraffic versions 0 flexible 0+
+api 32036 DescribeTraffic versions 0 flexible 0+ forCommands
 request
   topicIds         []uuid tag 0  # the topics to count one by one
 response

@@ -1,5 +1,5 @@
 # Says who the sender is, or whether a principal has a right and why. The numbers are those of CreateAcls.
-api 32110 ExplainAccess versions 0 flexible 0+
+api 32110 ExplainAccess versions 0 flexible 0+ forCommands
 
 request
   principal        string? = null   # null: the sender, with the groups of its login

@@ -1,7 +1,7 @@
 # Makes this broker's replica the only voter of its group, unsafely: the way out when a majority is lost for good. Sent by
 # `flotilla partition recover`, and by a broker after a restore. Refused unless the replica still is what the sender saw. One that is damaged
 # goes on with what comes before the damage.
-api 32021 ForceReplica versions 0 flexible 0+
+api 32021 ForceReplica versions 0 flexible 0+ forCommands
 
 request
   topicId       uuid

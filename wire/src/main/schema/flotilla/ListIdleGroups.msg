@@ -1,5 +1,5 @@
 # The groups without members that one broker coordinates. Lists those that ListGroups would, unless their last use is unknown.
-api 32096 ListIdleGroups versions 0 flexible 0+
+api 32096 ListIdleGroups versions 0 flexible 0+ forCommands
 request
 response
   errorCode      int16

@@ -1,5 +1,5 @@
 # Lists one page of the topics in the object store that this cluster could restore. Any broker answers. Needs ALTER on the cluster.
-api 32070 ListSavedTopics versions 0 flexible 0+
+api 32070 ListSavedTopics versions 0 flexible 0+ forCommands
 request
   cursor           string          # empty for the first page
   withDeleted      bool  tag 0     # also deleted topics in their waiting time

@@ -1,5 +1,5 @@
 # A block of producer ids that nobody else was or will be given; asked of the metadata leader. Private to brokers.
-api 32011 ProducerIdBlock versions 0 flexible 0+
+api 32011 ProducerIdBlock versions 0 flexible 0+ onController
 
 request
   brokerId      int32

@@ -1,6 +1,6 @@
 # The checksum of a range of a partition's committed entries, as they are read from disk by the broker asked, to compare
 # replicas: they are the same bytes everywhere, except where compaction has been. For brokers and for `flotilla partition verify`.
-api 32031 RangeChecksum versions 0 flexible 0+
+api 32031 RangeChecksum versions 0 flexible 0+ forCommands
 
 request
   topicId       uuid

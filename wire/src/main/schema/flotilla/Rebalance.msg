@@ -1,6 +1,6 @@
 # Plans the moves that even out the cluster and, unless it is a dry run, has the balancer work until none is left, also where
 # auto.replica.rebalance.enable is false. Answered by the metadata leader at once. Needs ALTER on the cluster.
-api 32052 Rebalance versions 0 flexible 0+
+api 32052 Rebalance versions 0 flexible 0+ forCommands onController
 request
   dryRun           bool
   unpin            bool          # also move the partitions whose replicas a user chose, now and later

@@ -1,6 +1,6 @@
 # A broker that starts tells the metadata leader who it is. Refused while another process with its id is alive. Private to
 # brokers.
-api 32010 RegisterBroker versions 0-1 flexible 0+
+api 32010 RegisterBroker versions 0-1 flexible 0+ onController
 
 request
   brokerId      int32

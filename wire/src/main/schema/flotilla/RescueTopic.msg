@@ -1,6 +1,6 @@
 # Creates a topic under a new name from what the object store holds of another, which may still exist. Repeating it changes nothing.
 # Answered by the metadata leader. Needs ALTER on the cluster, and READ on the source.
-api 32130 RescueTopic versions 0 flexible 0+
+api 32130 RescueTopic versions 0 flexible 0+ forCommands onController
 request
   name               string        # of the source
   clusterId          string

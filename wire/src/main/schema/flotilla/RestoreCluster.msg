@@ -1,6 +1,6 @@
 # Adds what this cluster lacks of another cluster's saved state, and overwrites nothing. Since format version 5.
 # Answered by the metadata leader. Needs ALTER on the cluster.
-api 32074 RestoreCluster versions 0 flexible 0+
+api 32074 RestoreCluster versions 0 flexible 0+ forCommands onController
 
 request
   clusterId          string
@@ -31,7 +31,7 @@ response
 
 # Merges another cluster's saved schemas into the registry, and reserves the ids that it may have given since. Since format version 5.
 # Any broker answers. Needs ALTER on the cluster. POLICY_VIOLATION if an id names two schemas.
-api 32075 RestoreSchemas versions 0 flexible 0+
+api 32075 RestoreSchemas versions 0 flexible 0+ forCommands
 
 request
   clusterId          string

@@ -1,6 +1,6 @@
 # Creates a topic from what another cluster saved in the object store. Repeating it changes nothing and gets the same partitions.
 # Answered by the metadata leader. Needs ALTER on the cluster.
-api 32071 RestoreTopic versions 0 flexible 0+
+api 32071 RestoreTopic versions 0 flexible 0+ forCommands onController
 request
   name               string
   clusterId          string

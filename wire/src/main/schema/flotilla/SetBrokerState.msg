@@ -1,6 +1,6 @@
 # Puts a broker into maintenance, starts its decommission, or makes it active again, which ends maintenance and cancels a
 # decommission. Answered by the metadata leader once the state is committed; the moves follow. Needs ALTER on the cluster.
-api 32050 SetBrokerState versions 0 flexible 0+
+api 32050 SetBrokerState versions 0 flexible 0+ forCommands onController
 request
   brokerId      int32
   state         int8       # see BrokerState: 0 active, 1 maintenance, 2 decommissioning

@@ -1,5 +1,5 @@
 # Has any broker read and check the next part of what a restore of its cluster would read. Needs DESCRIBE on the cluster.
-api 32077 VerifyBackup versions 0 flexible 0+
+api 32077 VerifyBackup versions 0 flexible 0+ forCommands
 request
   topicId          uuid            # zero for the cluster's state and its groups' progress
   partition        int32

@@ -1,5 +1,5 @@
 # Has a partition's leader read and check a few megabytes of its objects. Needs READ on the topic.
-api 32072 VerifyRemote versions 0 flexible 0+
+api 32072 VerifyRemote versions 0 flexible 0+ forCommands
 request
   topic            string
   partition        int32

@@ -1,5 +1,5 @@
 # Has a partition's leader compare a range of offsets with the topic's Iceberg table.
-api 32126 VerifyTable versions 0 flexible 0+
+api 32126 VerifyTable versions 0 flexible 0+ forCommands
 request
   topic            string
   partition        int32

@@ -1,5 +1,5 @@
 # Makes a replica a voter of the metadata group (KIP-853).
-api 80 AddRaftVoter versions 0-1 flexible 0+
+api 80 AddRaftVoter versions 0-1 flexible 0+ onController
 
 request
   clusterId         string?

@@ -1,5 +1,5 @@
 # Sets and removes quotas (KIP-546).
-api 49 AlterClientQuotas versions 0-1 flexible 1+
+api 49 AlterClientQuotas versions 0-1 flexible 1+ onController
 
 request
   entries         []Entry

@@ -1,5 +1,5 @@
 # Replaces all configuration values of a resource: those not named fall back to their default.
-api 33 AlterConfigs versions 0-2 flexible 2+
+api 33 AlterConfigs versions 0-2 flexible 2+ onController
 
 request
   resources       []Resource

@@ -1,5 +1,5 @@
 # Moves partitions to other replicas, or cancels the move (replicas null). KIP-455.
-api 45 AlterPartitionReassignments versions 0-1 flexible 0+
+api 45 AlterPartitionReassignments versions 0-1 flexible 0+ onController
 
 request
   timeoutMs                     int32           = 60000

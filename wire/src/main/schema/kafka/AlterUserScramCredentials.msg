@@ -1,5 +1,5 @@
 # Creates, replaces and deletes SCRAM credentials (KIP-554). The client salts the password.
-api 51 AlterUserScramCredentials versions 0 flexible 0+
+api 51 AlterUserScramCredentials versions 0 flexible 0+ onController
 
 request
   deletions         []Deletion

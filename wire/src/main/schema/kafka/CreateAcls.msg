@@ -1,5 +1,5 @@
 # Adds ACLs (KIP-140).
-api 30 CreateAcls versions 1-3 flexible 2+
+api 30 CreateAcls versions 1-3 flexible 2+ onController
 
 request
   creations              []Creation

@@ -1,5 +1,5 @@
 # Adds partitions to topics; count is the new total.
-api 37 CreatePartitions versions 0-3 flexible 2+
+api 37 CreatePartitions versions 0-3 flexible 2+ onController
 
 request
   topics         []Topic

@@ -1,6 +1,6 @@
 # Creates topics. 4 leaves partitions and replication factor to the broker as -1; 5 answers with configurations, 7
 # with ids.
-api 19 CreateTopics versions 2-7 flexible 5+
+api 19 CreateTopics versions 2-7 flexible 5+ onController
 
 request
   topics               []Topic

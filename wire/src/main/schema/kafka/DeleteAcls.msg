@@ -1,5 +1,5 @@
 # Removes the ACLs that match filters (KIP-140).
-api 31 DeleteAcls versions 1-3 flexible 2+
+api 31 DeleteAcls versions 1-3 flexible 2+ onController
 
 request
   filters               []Filter

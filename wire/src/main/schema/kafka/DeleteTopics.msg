@@ -1,5 +1,5 @@
 # Deletes topics: by name in the plain list until 5, then by name or id.
-api 20 DeleteTopics versions 1-6 flexible 4+
+api 20 DeleteTopics versions 1-6 flexible 4+ onController
 
 request
   topics      []Topic   6+

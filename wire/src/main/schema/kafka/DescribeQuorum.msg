@@ -1,5 +1,5 @@
 # The Raft group of a partition: leader, voters and observers with how far each has come (KIP-595).
-api 55 DescribeQuorum versions 0-2 flexible 0+
+api 55 DescribeQuorum versions 0-2 flexible 0+ onController
 
 request
   topics              []Topic

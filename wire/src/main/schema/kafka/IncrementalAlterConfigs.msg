@@ -1,5 +1,5 @@
 # Changes single configuration values (KIP-339). Operations: 0 set, 1 delete, 2 append to a list, 3 subtract from it.
-api 44 IncrementalAlterConfigs versions 0-1 flexible 1+
+api 44 IncrementalAlterConfigs versions 0-1 flexible 1+ onController
 
 request
   resources            []Resource

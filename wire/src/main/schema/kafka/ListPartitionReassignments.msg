@@ -1,5 +1,5 @@
 # Which partitions are being moved (KIP-455).
-api 46 ListPartitionReassignments versions 0 flexible 0+
+api 46 ListPartitionReassignments versions 0 flexible 0+ onController
 
 request
   timeoutMs           int32     = 60000

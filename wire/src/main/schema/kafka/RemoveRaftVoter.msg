@@ -1,5 +1,5 @@
 # Takes a voter out of the metadata group (KIP-853).
-api 81 RemoveRaftVoter versions 0 flexible 0+
+api 81 RemoveRaftVoter versions 0 flexible 0+ onController
 
 request
   clusterId         string?

@@ -1,5 +1,5 @@
 # Changes finalized feature levels (KIP-584). 1 adds dry runs and upgrade types (KIP-778); 2 answers for all updates at once.
-api 57 UpdateFeatures versions 0-2 flexible 0+
+api 57 UpdateFeatures versions 0-2 flexible 0+ onController
 
 request
   timeoutMs          int32     = 60000

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param name as in the protocol's documentation, for example {@code Fetch}
  * @param lowestFlexibleVersion above {@code highestVersion} where no version is flexible
  * @param requestHasRecords whether a request may hold records, which stay in the buffer it was read from
+ * @param forCommands whether Flotilla's own commands may send this private request on a client's connection
+ * @param onController whether the metadata leader must answer
  */
 public record Api(
         short key,
@@ -18,6 +20,9 @@ public record Api(
         short highestVersion,
         short lowestFlexibleVersion,
         boolean requestHasRecords,
+        boolean forCommands,
+        boolean onController,
+        Class<? extends ApiMessage> requestType,
         RequestReader requestReader,
         Reader responseReader) {
 

@@ -20,15 +20,17 @@ public final class Generator {
         if (args.length != 2) {
             throw new IllegalArgumentException("usage: Generator SCHEMA_DIR SOURCE_DIR");
         }
-        Path packageDir = Path.of(args[1]).resolve(RecordGenerator.PACKAGE.replace('.', '/'));
-        Map<String, String> sources = new LinkedHashMap<>();
+        Map<String, Definition> messages = new LinkedHashMap<>();
         for (Definition definition : definitions(Path.of(args[0]))) {
-            String file = definition.name() + ".java";
-            if (sources.put(file, RecordGenerator.generate(definition)) != null) {
+            if (messages.put(definition.name(), definition) != null) {
                 throw new SchemaException(definition.source(), 1, "message " + definition.name() + " is defined twice");
             }
         }
-        update(packageDir, sources);
+        Map<String, String> records = new LinkedHashMap<>();
+        messages.forEach((name, message) -> records.put(name + ".java", RecordGenerator.generate(message, messages)));
+        Path sourceDir = Path.of(args[1]);
+        update(sourceDir.resolve(RecordGenerator.PACKAGE.replace('.', '/')), records);
+        update(sourceDir.resolve(ApiGenerator.PACKAGE.replace('.', '/')), ApiGenerator.apiKeySource(messages.values()));
     }
 
     /** Parses every definition file in and below a directory, in the order of their names. */

@@ -1,8 +1,10 @@
 package io.flotilla.wire.schema;
 
+import io.flotilla.wire.schema.Definition.Flag;
 import io.flotilla.wire.schema.Definition.Kind;
 import io.flotilla.wire.schema.Type.Scalar;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -11,14 +13,17 @@ final class RecordGenerator {
     static final String PACKAGE = "io.flotilla.wire.message";
 
     private final Definition definition;
+    private final Map<String, Definition> messages;
     private final JavaText java = new JavaText();
 
-    private RecordGenerator(Definition definition) {
+    private RecordGenerator(Definition definition, Map<String, Definition> messages) {
         this.definition = definition;
+        this.messages = messages;
     }
 
-    static String generate(Definition definition) {
-        return new RecordGenerator(definition).compilationUnit();
+    /** @param messages all definitions by name, in which a request finds its response */
+    static String generate(Definition definition, Map<String, Definition> messages) {
+        return new RecordGenerator(definition, messages).compilationUnit();
     }
 
     private String compilationUnit() {
@@ -53,8 +58,7 @@ final class RecordGenerator {
     }
 
     private void record(Struct struct, boolean top) {
-        String implemented =
-                !top ? "" : definition.kind() == Kind.DATA ? " implements Message" : " implements ApiMessage";
+        String implemented = top ? " implements " + messageInterface() : "";
         java.line("/** %s */", documentation(struct, top));
         if (top) {
             // Whether a field may be null depends on the version, which a type cannot express.
@@ -80,6 +84,9 @@ final class RecordGenerator {
             java.line("return API_KEY;").line("}").line("");
             throttleTime(struct);
         }
+        if (top && definition.kind() == Kind.REQUEST) {
+            ApiGenerator.responseMethods(messages.get(definition.apiName() + "Response"), java);
+        }
         new CodecGenerator(definition, struct, java).generate();
         if (definition.kind() == Kind.RESPONSE) {
             ErrorWalkGenerator.generate(struct, top, java);
@@ -90,6 +97,14 @@ final class RecordGenerator {
             definition.structs().forEach(nested -> record(nested, false));
         }
         java.line("}").line("");
+    }
+
+    private String messageInterface() {
+        return switch (definition.kind()) {
+            case REQUEST -> "ApiRequest<" + definition.apiName() + "Response>";
+            case RESPONSE -> "ApiMessage";
+            case DATA -> "Message";
+        };
     }
 
     private void throttleTime(Struct struct) {
@@ -122,11 +137,14 @@ final class RecordGenerator {
         java.line("public static final short HIGHEST_VERSION = %d;", versions.high());
         java.line("public static final short LOWEST_FLEXIBLE_VERSION = %d;", lowestFlexible);
         if (definition.kind() == Kind.REQUEST) {
-            String api = definition.name().replaceFirst("Request$", "");
             java.line(
                     "public static final Api API = new Api(API_KEY, \"%s\", LOWEST_VERSION, HIGHEST_VERSION,"
-                            + " LOWEST_FLEXIBLE_VERSION, %2$s, %1$sRequest::read, %1$sResponse::read);",
-                    api, definition.root().contains(Scalar.RECORDS));
+                            + " LOWEST_FLEXIBLE_VERSION, %2$s, %3$s, %4$s,"
+                            + " %1$sRequest.class, %1$sRequest::read, %1$sResponse::read);",
+                    definition.apiName(),
+                    definition.root().contains(Scalar.RECORDS),
+                    definition.flags().contains(Flag.FOR_COMMANDS),
+                    definition.flags().contains(Flag.ON_CONTROLLER));
         }
         java.line("");
     }

@@ -1,11 +1,14 @@
 package io.flotilla.wire.schema;
 
+import io.flotilla.wire.schema.Definition.Flag;
 import io.flotilla.wire.schema.Definition.Kind;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import javax.lang.model.SourceVersion;
 
 /** Reads definition files; the language is described in the package documentation. */
@@ -22,6 +25,7 @@ public final class SchemaParser {
     // Of the definition being parsed.
     private Versions validVersions;
     private Versions flexibleVersions;
+    private Set<Flag> flags;
     private Map<String, Struct> structs;
 
     /** A line with something on it. */
@@ -73,6 +77,9 @@ public final class SchemaParser {
                 case "data" -> {
                     String name = typeName(line, word(line, words, "a message name"));
                     header(line, words);
+                    if (!flags.isEmpty()) {
+                        throw error(line, "only an api can be 'forCommands' or 'onController'");
+                    }
                     definitions.add(definition(line, Kind.DATA, -1, name));
                 }
                 default ->
@@ -87,11 +94,18 @@ public final class SchemaParser {
     private void header(Line line, Iterator<String> words) {
         validVersions = null;
         flexibleVersions = Versions.NONE;
+        flags = EnumSet.noneOf(Flag.class);
         while (words.hasNext()) {
             switch (words.next()) {
                 case "versions" -> validVersions = versions(line, word(line, words, "versions"));
                 case "flexible" -> flexibleVersions = versions(line, word(line, words, "versions"));
-                default -> throw error(line, "expected 'versions V' and 'flexible V' after the name");
+                case "forCommands" -> flags.add(Flag.FOR_COMMANDS);
+                case "onController" -> flags.add(Flag.ON_CONTROLLER);
+                default ->
+                    throw error(
+                            line,
+                            "expected 'versions V' and 'flexible V' after the name;"
+                                    + " an api may add 'forCommands' and 'onController'");
             }
         }
         if (validVersions == null || validVersions.isEmpty() || validVersions.high() == Short.MAX_VALUE) {
@@ -124,7 +138,8 @@ public final class SchemaParser {
                 && root.fields().stream().anyMatch(field -> field.name().equals("apiKey"))) {
             throw error(line, "a field 'apiKey' would be hidden by the message's own apiKey()");
         }
-        return new Definition(file, kind, apiKey, flexibleVersions, root, List.copyOf(structs.values()));
+        return new Definition(
+                file, kind, apiKey, Set.copyOf(flags), flexibleVersions, root, List.copyOf(structs.values()));
     }
 
     /** Parses the lines indented by exactly {@code indent} up to the first one indented less. */

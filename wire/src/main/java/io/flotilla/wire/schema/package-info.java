@@ -30,6 +30,16 @@
  * no api key and lists its fields directly, yields one record of that name. A file may hold several definitions. Without
  * {@code flexible}, no version is flexible (KIP-482).
  *
+ * <p>An {@code api} also yields a constant of {@code ApiKey} and, if its response has a top-level {@code errorCode}, the request's
+ * {@code errorResponse}. Its line may end with
+ *
+ * <dl>
+ *   <dt>{@code forCommands}
+ *   <dd>Flotilla's own commands may send this private request on a client's connection. Otherwise only brokers may.
+ *   <dt>{@code onController}
+ *   <dd>the metadata leader answers; other brokers forward the request to it.
+ * </dl>
+ *
  * <p>A field is one line: name, type, and in any order
  *
  * <dl>
@@ -52,7 +62,7 @@
  * more spaces; later fields of the same message may use it by name. A {@code ?} after the type makes it nullable, and
  * {@code ?12+} nullable in those versions only (strings, bytes, records, arrays and structs).
  *
- * <p>A new API takes a file here and a line in {@code io.flotilla.wire.frame.ApiKey}; the tests then hold it against Kafka's.
+ * <p>A new API takes only a file here; the tests then hold it against Kafka's.
  *
  * <p>Errors are reported as {@code file:line: what is wrong}, see {@link io.flotilla.wire.schema.SchemaException}.
  */

@@ -48,6 +48,29 @@ class GeneratorTest {
                 .hasMessageContaining("message Thing is defined twice");
     }
 
+    @Test
+    void onlySchemasWithAnApiYieldApiKey() throws IOException {
+        Path apiKey = dir.resolve("java/io/flotilla/wire/frame/ApiKey.java");
+        schema("A.msg", "api 9 PingAll versions 0\nrequest\nresponse\napi 7 Pong versions 0\nrequest\nresponse\n");
+        generate();
+        assertThat(apiKey).content().containsSubsequence("PONG(PongRequest.API)", "PING_ALL(PingAllRequest.API)");
+
+        schema("A.msg", "data Thing versions 0\n");
+        generate();
+        assertThat(apiKey).doesNotExist();
+    }
+
+    @Test
+    void anApiKeyIsUsedOnce() throws IOException {
+        schema("A.msg", "api 7 Ping versions 0\nrequest\nresponse\n");
+        schema("B.msg", "api 7 Pong versions 0\nrequest\nresponse\n");
+
+        assertThatThrownBy(this::generate)
+                .isInstanceOf(SchemaException.class)
+                .hasMessageContaining("B.msg")
+                .hasMessageContaining("api key 7 already belongs to Ping");
+    }
+
     private void schema(String file, String text) throws IOException {
         Path below = Files.createDirectories(dir.resolve("schema/below"));
         Files.writeString(below.resolve(file), text);

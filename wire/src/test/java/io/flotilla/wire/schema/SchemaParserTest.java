@@ -133,7 +133,18 @@ class SchemaParserTest {
         assertProblem("data Ping", 1, "'versions' must name a lowest and a highest version");
         assertProblem("data Ping versions 0+", 1, "'versions' must name a lowest and a highest version");
         assertProblem("data Ping versions 0-3 flexible 1-2", 1, "once flexible, all later versions are");
-        assertProblem("data Ping version 0", 1, "expected 'versions V' and 'flexible V' after the name");
+        assertProblem(
+                "data Ping version 0",
+                1,
+                "expected 'versions V' and 'flexible V' after the name; an api may add 'forCommands' and 'onController'");
+    }
+
+    @Test
+    void onlyAnApiHasFlags() {
+        assertThat(SchemaParser.parse("Ping.msg", "api 7 Ping versions 0 onController\nrequest\nresponse"))
+                .allSatisfy(
+                        definition -> assertThat(definition.flags()).containsExactly(Definition.Flag.ON_CONTROLLER));
+        assertProblem("data Ping versions 0 forCommands", 1, "only an api can be 'forCommands' or 'onController'");
     }
 
     @Test
