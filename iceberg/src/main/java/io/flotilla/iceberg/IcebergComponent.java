@@ -9,7 +9,9 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.iceberg.catalog.CatalogClient;
 import io.flotilla.iceberg.commit.Committer;
 import io.flotilla.iceberg.export.Exporter;
@@ -92,7 +94,10 @@ final class IcebergComponent implements Component {
     public List<Handler<?, ?>> handlers() {
         return List.of(
                 new VerifyTableHandler(core, catalog),
-                new ExportTableHandler(request -> CompletableFuture.supplyAsync(() -> answer(request), loop)));
+                Handler.of(
+                        ExportTableRequest.class,
+                        Access.cluster(Operation.CLUSTER_ACTION),
+                        (context, request) -> CompletableFuture.supplyAsync(() -> answer(request), loop)));
     }
 
     private ExportTableResponse answer(ExportTableRequest request) {

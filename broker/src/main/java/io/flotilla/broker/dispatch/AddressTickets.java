@@ -7,7 +7,6 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddressTicketResponse;
 import io.flotilla.wire.message.SetClientAddressRequest;
@@ -64,11 +63,6 @@ public final class AddressTickets implements Handler<SetClientAddressRequest, Se
         holders.remove(ticket);
     }
 
-    @Override
-    public ApiKey api() {
-        return ApiKey.SET_CLIENT_ADDRESS;
-    }
-
     /** Only peers reach this handler; not even a super user can. */
     @Override
     public Access<SetClientAddressRequest, SetClientAddressResponse> access() {
@@ -87,11 +81,5 @@ public final class AddressTickets implements Handler<SetClientAddressRequest, Se
                 : holder.actFrom(request.address(), request.user());
         return done.thenApply(
                 set -> new SetClientAddressResponse((set ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST).code()));
-    }
-
-    @Override
-    public SetClientAddressResponse error(
-            RequestContext context, SetClientAddressRequest request, ErrorCode error, String message) {
-        return new SetClientAddressResponse(error.code());
     }
 }

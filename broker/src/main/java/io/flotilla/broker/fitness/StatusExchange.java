@@ -6,8 +6,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerStatusRequest;
 import io.flotilla.wire.message.BrokerStatusResponse;
 import io.flotilla.wire.message.BrokerStatusResponse.Link;
@@ -146,11 +144,6 @@ public final class StatusExchange implements Handler<BrokerStatusRequest, Broker
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.BROKER_STATUS;
-    }
-
-    @Override
     public Access<BrokerStatusRequest, BrokerStatusResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
     }
@@ -165,11 +158,5 @@ public final class StatusExchange implements Handler<BrokerStatusRequest, Broker
                 .reportsVersion(snapshot.version())
                 .reports(snapshot.reports())
                 .build());
-    }
-
-    @Override
-    public BrokerStatusResponse error(
-            RequestContext context, BrokerStatusRequest request, ErrorCode error, String message) {
-        return BrokerStatusResponse.builder().errorCode(error.code()).build();
     }
 }

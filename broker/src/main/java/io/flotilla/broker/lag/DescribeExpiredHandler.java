@@ -5,8 +5,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeExpiredRequest;
 import io.flotilla.wire.message.DescribeExpiredResponse;
 import java.util.List;
@@ -18,16 +16,6 @@ public final class DescribeExpiredHandler implements Handler<DescribeExpiredRequ
 
     public DescribeExpiredHandler(ExpiredRecords expired) {
         this.expired = expired;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_EXPIRED;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     /** The handler checks the topics. */
@@ -45,11 +33,5 @@ public final class DescribeExpiredHandler implements Handler<DescribeExpiredRequ
                 .toList();
         return CompletableFuture.completedFuture(
                 DescribeExpiredResponse.builder().topics(topics).build());
-    }
-
-    @Override
-    public DescribeExpiredResponse error(
-            RequestContext context, DescribeExpiredRequest request, ErrorCode error, String message) {
-        return DescribeExpiredResponse.builder().errorCode(error.code()).build();
     }
 }

@@ -8,8 +8,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeQueueRequest;
 import io.flotilla.wire.message.DescribeQueueResponse;
 import io.flotilla.wire.message.DescribeQueueResponse.Partition;
@@ -29,16 +27,6 @@ public final class DescribeQueueHandler implements Handler<DescribeQueueRequest,
         this.reader = reader;
         this.probe = probe;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_QUEUE;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     /** The handler checks the topics. */
@@ -85,11 +73,5 @@ public final class DescribeQueueHandler implements Handler<DescribeQueueRequest,
                 .locksFull(lag.queue().locksFull())
                 .retentionTooShort(lag.queue().retentionTooShort())
                 .build();
-    }
-
-    @Override
-    public DescribeQueueResponse error(
-            RequestContext context, DescribeQueueRequest request, ErrorCode error, String message) {
-        return DescribeQueueResponse.builder().errorCode(error.code()).build();
     }
 }

@@ -8,8 +8,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListReadersRequest;
 import io.flotilla.wire.message.ListReadersResponse;
 import io.flotilla.wire.message.ListReadersResponse.Reader;
@@ -36,11 +34,6 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
     public ListReadersHandler(CommitReader reader, Clock clock) {
         this.reader = reader;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_READERS;
     }
 
     @Override
@@ -81,11 +74,5 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
                 partition.topicId(),
                 partition.partition(),
                 commit.position().offset());
-    }
-
-    @Override
-    public ListReadersResponse error(
-            RequestContext context, ListReadersRequest request, ErrorCode error, String message) {
-        return ListReadersResponse.builder().errorCode(error.code()).build();
     }
 }

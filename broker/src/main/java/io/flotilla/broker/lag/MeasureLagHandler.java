@@ -10,8 +10,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.share.SharePartitions;
 import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
@@ -29,11 +27,6 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
     public MeasureLagHandler(Replicas replicas, SharePartitions shares) {
         this.replicas = replicas;
         this.shares = shares;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.MEASURE_LAG;
     }
 
     @Override
@@ -75,11 +68,5 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
     @Override
     public Access<MeasureLagRequest, MeasureLagResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
-    }
-
-    @Override
-    public MeasureLagResponse error(
-            RequestContext context, MeasureLagRequest request, ErrorCode error, String message) {
-        return MeasureLagResponse.builder().errorCode(error.code()).build();
     }
 }

@@ -21,7 +21,6 @@ import io.flotilla.broker.security.audit.Change;
 import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.core.Role;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
@@ -67,16 +66,6 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.FORCE_REPLICA;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
-    }
-
-    @Override
     public CompletableFuture<ForceReplicaResponse> handle(RequestContext context, ForceReplicaRequest request) {
         PartitionId id = new PartitionId(request.topicId(), request.partition());
         Replica replica = replicas.get(id);
@@ -119,12 +108,6 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
                 topic == null ? unknown : topic.name(),
                 "unsafe recovery of partition " + request.partition(),
                 response.errorCode()));
-    }
-
-    @Override
-    public ForceReplicaResponse error(
-            RequestContext context, ForceReplicaRequest request, ErrorCode error, String message) {
-        return failed(error, message);
     }
 
     private static ForceReplicaResponse failed(ErrorCode error, String message) {

@@ -7,7 +7,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RangeChecksumResponse;
@@ -25,16 +24,6 @@ public final class RangeChecksumHandler implements Handler<RangeChecksumRequest,
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.RANGE_CHECKSUM;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
-    }
-
-    @Override
     public CompletableFuture<RangeChecksumResponse> handle(RequestContext context, RangeChecksumRequest request) {
         Replica replica = replicas.get(new PartitionId(request.topicId(), request.partition()));
         if (replica == null || !replica.isServing()) {
@@ -47,14 +36,5 @@ public final class RangeChecksumHandler implements Handler<RangeChecksumRequest,
     @Override
     public Access<RangeChecksumRequest, RangeChecksumResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
-    }
-
-    @Override
-    public RangeChecksumResponse error(
-            RequestContext context, RangeChecksumRequest request, ErrorCode error, String message) {
-        return RangeChecksumResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -10,7 +10,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.recovery.UnopenedLog;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ReadCommittedRequest;
 import io.flotilla.wire.message.ReadCommittedResponse;
@@ -29,11 +28,6 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
     public ReadCommittedHandler(Replicas replicas, Executor blocking) {
         this.replicas = replicas;
         this.blocking = blocking;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.READ_COMMITTED;
     }
 
     @Override
@@ -119,12 +113,6 @@ public final class ReadCommittedHandler implements Handler<ReadCommittedRequest,
     @Override
     public Access<ReadCommittedRequest, ReadCommittedResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
-    }
-
-    @Override
-    public ReadCommittedResponse error(
-            RequestContext context, ReadCommittedRequest request, ErrorCode error, String message) {
-        return error(error);
     }
 
     private static ReadCommittedResponse error(ErrorCode error) {

@@ -10,8 +10,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
@@ -38,16 +36,6 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
         this.metadata = metadata;
         this.links = links;
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_MIRRORS;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -122,15 +110,6 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
                         .mapToObj(partition -> led.get(new PartitionId(mirror.topicId(), partition)))
                         .filter(Objects::nonNull)
                         .toList())
-                .build();
-    }
-
-    @Override
-    public DescribeMirrorsResponse error(
-            RequestContext context, DescribeMirrorsRequest request, ErrorCode error, String message) {
-        return DescribeMirrorsResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
                 .build();
     }
 }

@@ -10,8 +10,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.Link;
@@ -60,24 +58,8 @@ public final class DescribeBrokerStatusHandler
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_BROKER_STATUS;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
-    }
-
-    @Override
     public Access<DescribeBrokerStatusRequest, DescribeBrokerStatusResponse> access() {
         return Access.cluster(Operation.DESCRIBE);
-    }
-
-    @Override
-    public DescribeBrokerStatusResponse error(
-            RequestContext context, DescribeBrokerStatusRequest request, ErrorCode error, String message) {
-        return DescribeBrokerStatusResponse.builder().errorCode(error.code()).build();
     }
 
     @Override

@@ -8,8 +8,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTrafficResponse;
 import java.util.UUID;
@@ -25,16 +23,6 @@ public final class DescribeTrafficHandler implements Handler<DescribeTrafficRequ
         this.metrics = metrics;
         this.replicas = replicas;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_TRAFFIC;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -60,11 +48,5 @@ public final class DescribeTrafficHandler implements Handler<DescribeTrafficRequ
         return replicas.find(id)
                 .map(traffic -> new DescribeTrafficResponse.Topic(id, traffic.producedBytes(), traffic.fetchedBytes()))
                 .orElseGet(() -> new DescribeTrafficResponse.Topic(id, 0, 0));
-    }
-
-    @Override
-    public DescribeTrafficResponse error(
-            RequestContext context, DescribeTrafficRequest request, ErrorCode error, String message) {
-        return DescribeTrafficResponse.builder().errorCode(error.code()).build();
     }
 }

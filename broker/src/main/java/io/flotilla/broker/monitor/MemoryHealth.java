@@ -49,7 +49,7 @@ public final class MemoryHealth {
     }
 
     /** Returns at most one problem for each pool. It names only the transactional ids that the reader may describe. */
-    List<Problem> problems(Predicate<String> mayDescribeId) {
+    public List<Problem> problems(Predicate<String> mayDescribeId) {
         List<Problem> problems = new ArrayList<>(stateProblems(mayDescribeId));
         for (MemoryPool pool : plan.pools()) {
             if (pool.isRefusing()

@@ -61,11 +61,6 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest, Api
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.API_VERSIONS;
-    }
-
-    @Override
     public Access<ApiVersionsRequest, ApiVersionsResponse> access() {
         return Access.open();
     }
@@ -105,11 +100,5 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest, Api
                 .map(feature -> new FinalizedFeature(
                         feature.title(), (short) levels.level(feature), (short) levels.level(feature)))
                 .toList();
-    }
-
-    @Override
-    public ApiVersionsResponse error(
-            RequestContext context, ApiVersionsRequest request, ErrorCode error, String message) {
-        return ApiVersionsResponse.builder().errorCode(error.code()).build();
     }
 }

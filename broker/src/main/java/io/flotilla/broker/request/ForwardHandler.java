@@ -31,11 +31,6 @@ final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
         this.onController = onController;
     }
 
-    @Override
-    public ApiKey api() {
-        return ApiKey.FORWARD;
-    }
-
     /** Only peers reach this handler, so it can believe the principal and groups that they name. */
     @Override
     public Access<ForwardRequest, ForwardResponse> access() {
@@ -86,10 +81,5 @@ final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
     private static ForwardResponse answer(ApiMessage response, short version) {
         ByteBuf body = FrameEncoder.body(HEAP, response, version);
         return ForwardResponse.builder().body(body).build();
-    }
-
-    @Override
-    public ForwardResponse error(RequestContext context, ForwardRequest forward, ErrorCode error, String message) {
-        return ForwardResponse.builder().errorCode(error.code()).build();
     }
 }

@@ -4,8 +4,10 @@ import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /**
  * Answers one API. Called on {@link RequestContext#loop}; must not block. The request and the buffers in it belong to the
@@ -15,8 +17,17 @@ import java.util.concurrent.CompletableFuture;
  * @param <R> the response
  */
 public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
-    /** The API this handler answers; its versions are the ones advertised unless narrowed below. */
-    ApiKey api();
+    /** Returns a handler that consists of a right and a function, for a component to list. */
+    static <Q extends ApiRequest<R>, R extends ApiMessage> SimpleHandler<Q, R> of(
+            Class<Q> requestType, Access<Q, R> access, BiFunction<RequestContext, Q, CompletableFuture<R>> answer) {
+        return new SimpleHandler<>(
+                HandlerApis.ofRequest(requestType), access, answer, (request, response) -> List.of());
+    }
+
+    /** The API this handler answers: that of the request which its class names as {@code Q}. A generic class overrides this. */
+    default ApiKey api() {
+        return HandlerApis.ofHandler(getClass());
+    }
 
     /** The rights that a request needs. Called once. Every handler of a broker overrides this; a test fails for one that does not. */
     default Access<Q, R> access() {
@@ -28,22 +39,7 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
         return List.of();
     }
 
-    /** Whether ApiVersions lists it; private messages between brokers are not listed. */
-    default boolean advertised() {
-        return !api().isPrivate();
-    }
-
-    /** Whether Flotilla's own commands may ask it on a client's connection, although it is a private message. */
-    default boolean forCommands() {
-        return false;
-    }
-
-    /** Whether the metadata leader must answer; elsewhere the dispatcher forwards the request to it. */
-    default boolean onController() {
-        return false;
-    }
-
-    /** Whether a request concerns only this broker, which then answers it although the API is {@link #onController()}. */
+    /** Whether a request concerns only this broker, which then answers it although the API is {@link ApiKey#onController()}. */
     default boolean isLocal(Q request) {
         return false;
     }
@@ -75,7 +71,11 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
 
     /**
      * The response that says the same error for everything the request asked. Null if the client wants none: then its connection is
-     * closed, for it to notice.
+     * closed, for it to notice. The default sets the response's top-level error; override it if errors go with each partition, group or
+     * other part.
      */
-    R error(RequestContext context, Q request, ErrorCode error, String message);
+    @SuppressWarnings("unchecked") // R is the response of Q's API
+    default R error(RequestContext context, Q request, ErrorCode error, String message) {
+        return ((ApiRequest<R>) request).errorResponse(error.code(), message);
+    }
 }

@@ -25,7 +25,7 @@ public final class HandlerTable {
 
     /**
      * The given handlers, and two that the table knows best itself: ApiVersions, and Forward for those
-     * {@linkplain Handler#onController() on the controller}.
+     * {@linkplain ApiKey#onController() on the controller}.
      *
      * @param levels the finalized feature levels for ApiVersions, empty while they are unknown; called on any thread
      * @throws IllegalArgumentException when two handlers answer one API
@@ -49,10 +49,10 @@ public final class HandlerTable {
         Map<ApiKey, Route> onController = new EnumMap<>(ApiKey.class);
         for (Handler<?, ?> handler : handlers) {
             Route route = add(handler, metrics);
-            if (handler.advertised()) {
+            if (!route.api().isPrivate()) {
                 advertised.add(handler.api());
             }
-            if (handler.onController()) {
+            if (route.onController()) {
                 onController.put(handler.api(), route);
             }
         }

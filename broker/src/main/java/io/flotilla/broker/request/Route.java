@@ -41,12 +41,12 @@ public final class Route {
     }
 
     public boolean onController() {
-        return handler.onController();
+        return api.onController();
     }
 
     /** Whether the metadata leader must answer this request. */
     public boolean onController(ApiMessage request) {
-        return handler.onController() && !handler.isLocal(request);
+        return api.onController() && !handler.isLocal(request);
     }
 
     /** Whether a request's frame is needed until it is answered: for the records in it, or to pass it on. */
@@ -56,7 +56,7 @@ public final class Route {
 
     /** Whether a client may ask it. */
     public boolean forClients() {
-        return !api.isPrivate() || handler.forCommands();
+        return !api.isPrivate() || api.forCommands();
     }
 
     public ApiMessage read(ByteBuf body, short version) {

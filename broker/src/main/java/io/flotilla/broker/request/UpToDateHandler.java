@@ -80,16 +80,6 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
     }
 
     @Override
-    public boolean advertised() {
-        return handler.advertised();
-    }
-
-    @Override
-    public boolean forCommands() {
-        return handler.forCommands();
-    }
-
-    @Override
     public Access<Q, R> access() {
         return handler.access();
     }

@@ -96,11 +96,6 @@ public final class StateLogComponent implements Component {
         }
 
         @Override
-        public boolean advertised() {
-            return false;
-        }
-
-        @Override
         public Access<Q, R> access() {
             return Access.cluster(Operation.CLUSTER_ACTION);
         }

@@ -5,8 +5,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTablesRequest;
 import io.flotilla.wire.message.DescribeTablesResponse;
 import java.util.concurrent.CompletableFuture;
@@ -17,16 +15,6 @@ public final class DescribeTablesHandler implements Handler<DescribeTablesReques
 
     public DescribeTablesHandler(Tables tables) {
         this.tables = tables;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_TABLES;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -43,11 +31,5 @@ public final class DescribeTablesHandler implements Handler<DescribeTablesReques
                                         || context.permissions().has(Operation.READ, ResourceType.TOPIC, table.topic()))
                         .toList())
                 .build());
-    }
-
-    @Override
-    public DescribeTablesResponse error(
-            RequestContext context, DescribeTablesRequest request, ErrorCode error, String message) {
-        return DescribeTablesResponse.builder().errorCode(error.code()).build();
     }
 }

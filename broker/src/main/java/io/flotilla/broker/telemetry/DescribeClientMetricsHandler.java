@@ -9,8 +9,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.telemetry.store.PushedMetrics;
 import io.flotilla.broker.telemetry.store.Report;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeClientMetricsRequest;
 import io.flotilla.wire.message.DescribeClientMetricsResponse;
 import io.flotilla.wire.message.DescribeClientMetricsResponse.Series;
@@ -36,24 +34,8 @@ public final class DescribeClientMetricsHandler
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLIENT_METRICS;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
-    }
-
-    @Override
     public Access<DescribeClientMetricsRequest, DescribeClientMetricsResponse> access() {
         return Access.cluster(Operation.DESCRIBE);
-    }
-
-    @Override
-    public DescribeClientMetricsResponse error(
-            RequestContext context, DescribeClientMetricsRequest request, ErrorCode error, String message) {
-        return DescribeClientMetricsResponse.builder().errorCode(error.code()).build();
     }
 
     @Override

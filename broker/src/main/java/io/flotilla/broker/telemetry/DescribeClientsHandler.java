@@ -6,8 +6,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeClientsResponse;
 import java.util.concurrent.CompletableFuture;
@@ -27,24 +25,8 @@ public final class DescribeClientsHandler implements Handler<DescribeClientsRequ
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLIENTS;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
-    }
-
-    @Override
     public Access<DescribeClientsRequest, DescribeClientsResponse> access() {
         return Access.cluster(Operation.DESCRIBE);
-    }
-
-    @Override
-    public DescribeClientsResponse error(
-            RequestContext context, DescribeClientsRequest request, ErrorCode error, String message) {
-        return DescribeClientsResponse.builder().errorCode(error.code()).build();
     }
 
     @Override

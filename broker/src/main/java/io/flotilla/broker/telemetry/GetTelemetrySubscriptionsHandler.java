@@ -5,8 +5,6 @@ import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.GetTelemetrySubscriptionsRequest;
 import io.flotilla.wire.message.GetTelemetrySubscriptionsResponse;
 import java.util.UUID;
@@ -26,11 +24,6 @@ public final class GetTelemetrySubscriptionsHandler
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.GET_TELEMETRY_SUBSCRIPTIONS;
-    }
-
-    @Override
     public Access<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse> access() {
         return Access.open();
     }
@@ -47,13 +40,5 @@ public final class GetTelemetrySubscriptionsHandler
     @Override
     public void disconnected(long connectionId) {
         telemetry.disconnected(connectionId);
-    }
-
-    @Override
-    public GetTelemetrySubscriptionsResponse error(
-            RequestContext context, GetTelemetrySubscriptionsRequest request, ErrorCode error, String message) {
-        return GetTelemetrySubscriptionsResponse.builder()
-                .errorCode(error.code())
-                .build();
     }
 }

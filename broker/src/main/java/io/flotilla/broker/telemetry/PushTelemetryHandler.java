@@ -4,7 +4,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.PushTelemetryRequest;
 import io.flotilla.wire.message.PushTelemetryResponse;
@@ -23,11 +22,6 @@ public final class PushTelemetryHandler implements Handler<PushTelemetryRequest,
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.PUSH_TELEMETRY;
-    }
-
-    @Override
     public Access<PushTelemetryRequest, PushTelemetryResponse> access() {
         return Access.open();
     }
@@ -39,11 +33,5 @@ public final class PushTelemetryHandler implements Handler<PushTelemetryRequest,
         }
         return telemetry.push(context, request).thenApply(stored -> PushTelemetryResponse.builder()
                 .build());
-    }
-
-    @Override
-    public PushTelemetryResponse error(
-            RequestContext context, PushTelemetryRequest request, ErrorCode error, String message) {
-        return PushTelemetryResponse.builder().errorCode(error.code()).build();
     }
 }

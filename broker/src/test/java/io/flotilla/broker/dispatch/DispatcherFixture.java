@@ -45,18 +45,16 @@ public abstract class DispatcherFixture {
 
     public final TestLoop loop = new TestLoop();
     public final TestLoop largeRequestLoop = new TestLoop();
-    public final TestHandler<HeartbeatRequest, HeartbeatResponse> heartbeats =
-            new TestHandler<>(ApiKey.HEARTBEAT, false, error -> HeartbeatResponse.builder()
-                    .errorCode(error.code())
-                    .build());
-    public final TestHandler<FetchRequest, FetchResponse> fetches =
-            new TestHandler<>(ApiKey.FETCH, false, error -> FetchResponse.builder()
-                    .errorCode(error.code())
-                    .build());
+    public final TestHandler<HeartbeatRequest, HeartbeatResponse> heartbeats = new TestHandler<>(
+            ApiKey.HEARTBEAT,
+            error -> HeartbeatResponse.builder().errorCode(error.code()).build());
+    public final TestHandler<FetchRequest, FetchResponse> fetches = new TestHandler<>(
+            ApiKey.FETCH,
+            error -> FetchResponse.builder().errorCode(error.code()).build());
     public final TestHandler<ProduceRequest, ProduceResponse> produces =
-            new TestHandler<>(ApiKey.PRODUCE, false, error -> null);
+            new TestHandler<>(ApiKey.PRODUCE, error -> null);
     final TestHandler<DescribeGroupsRequest, DescribeGroupsResponse> describes =
-            new TestHandler<>(ApiKey.DESCRIBE_GROUPS, false, error -> null);
+            new TestHandler<>(ApiKey.DESCRIBE_GROUPS, error -> null);
     String clusterId;
     final Metrics metrics = new Metrics();
     public final Dispatcher dispatcher = newDispatcher(

@@ -52,7 +52,7 @@ class ForwardingTest {
     private TestConnection link;
 
     private static TestHandler<DeleteTopicsRequest, DeleteTopicsResponse> handler() {
-        return new TestHandler<>(ApiKey.DELETE_TOPICS, true, error -> response(error.name(), error));
+        return new TestHandler<>(ApiKey.DELETE_TOPICS, error -> response(error.name(), error));
     }
 
     private static DeleteTopicsRequest request(String topic) {

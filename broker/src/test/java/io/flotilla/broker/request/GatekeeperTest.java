@@ -37,7 +37,6 @@ class GatekeeperTest {
     private final TestLoop loop = new TestLoop();
     private final TestHandler<DeleteTopicsRequest, DeleteTopicsResponse> undeclared = new TestHandler<>(
             ApiKey.DELETE_TOPICS,
-            true,
             error -> new DeleteTopicsResponse(
                     0,
                     List.of(DeleteTopicsResponse.Topic.builder()

@@ -14,7 +14,6 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
     public record Asked<Q, R>(RequestContext context, Q request, CompletableFuture<R> answer) {}
 
     private final ApiKey api;
-    private final boolean onController;
     private final Function<ErrorCode, R> error;
     public final List<Asked<Q, R>> asked = new ArrayList<>();
     public final List<Long> disconnected = new ArrayList<>();
@@ -24,9 +23,8 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
     /** What the partitions of every produce hold. */
     public long heldBytes;
 
-    public TestHandler(ApiKey api, boolean onController, Function<ErrorCode, R> error) {
+    public TestHandler(ApiKey api, Function<ErrorCode, R> error) {
         this.api = api;
-        this.onController = onController;
         this.error = error;
     }
 
@@ -45,11 +43,6 @@ public final class TestHandler<Q extends ApiMessage, R extends ApiMessage> imple
     @Override
     public ApiKey api() {
         return api;
-    }
-
-    @Override
-    public boolean onController() {
-        return onController;
     }
 
     @Override

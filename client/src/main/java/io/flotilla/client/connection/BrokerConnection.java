@@ -13,6 +13,7 @@ import io.flotilla.wire.handshake.SaslLogin;
 import io.flotilla.wire.message.AddressTicketRequest;
 import io.flotilla.wire.message.AddressTicketResponse;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.MalformedMessageException;
@@ -198,6 +199,10 @@ public final class BrokerConnection implements AutoCloseable {
     }
 
     /** Sends a request and waits for its answer, at most {@code timeoutMs}. */
+    public <R extends ApiMessage> R call(ApiRequest<R> request, int timeoutMs) {
+        return call(request, request.responseType(), timeoutMs);
+    }
+
     public <R extends ApiMessage> R call(ApiMessage request, Class<R> responseType, int timeoutMs) {
         return callClipped(request, responseType, timeoutMs, Integer.MAX_VALUE);
     }

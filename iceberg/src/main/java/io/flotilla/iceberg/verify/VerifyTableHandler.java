@@ -11,7 +11,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.iceberg.catalog.CatalogClient;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.VerifyTableRequest;
 import io.flotilla.wire.message.VerifyTableResponse;
@@ -30,16 +29,6 @@ public final class VerifyTableHandler implements Handler<VerifyTableRequest, Ver
         this.core = core;
         this.catalog = catalog;
         this.worker = new FairWorkers(core.scheduler().pool("iceberg-verify", 1), 1, MAX_WAITING);
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.VERIFY_TABLE;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddRaftVoterRequest;
 import io.flotilla.wire.message.AddRaftVoterResponse;
@@ -21,7 +20,7 @@ public final class AddRaftVoterHandler extends MetadataLeaderHandler<AddRaftVote
     private final VoterChanges changes;
 
     public AddRaftVoterHandler(MetadataLeader leader, VoterChanges changes) {
-        super(ApiKey.ADD_RAFT_VOTER, leader, ClusterController::addVoter);
+        super(leader, ClusterController::addVoter);
         this.changes = changes;
     }
 
@@ -49,14 +48,5 @@ public final class AddRaftVoterHandler extends MetadataLeaderHandler<AddRaftVote
     @Override
     public List<Change> changes(AddRaftVoterRequest request, AddRaftVoterResponse response) {
         return List.of(Change.ofCluster("voter " + request.voterId(), response.errorCode()));
-    }
-
-    @Override
-    public AddRaftVoterResponse error(
-            RequestContext context, AddRaftVoterRequest request, ErrorCode error, String message) {
-        return AddRaftVoterResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

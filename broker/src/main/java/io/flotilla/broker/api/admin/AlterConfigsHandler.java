@@ -4,7 +4,6 @@ import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsRequest.Resource;
@@ -14,10 +13,7 @@ import java.util.List;
 /** AlterConfigs (KIP-133): replaces everything that is set on a resource. All versions mean the same. */
 public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfigsRequest, AlterConfigsResponse> {
     public AlterConfigsHandler(MetadataLeader leader) {
-        super(
-                ApiKey.ALTER_CONFIGS,
-                leader,
-                (controller, context, request) -> controller.alterConfigs(request, context.permissions()));
+        super(leader, (controller, context, request) -> controller.alterConfigs(request, context.permissions()));
     }
 
     @Override

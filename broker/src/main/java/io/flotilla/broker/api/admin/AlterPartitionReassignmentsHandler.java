@@ -6,7 +6,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.AlterPartitionReassignmentsResponse;
@@ -21,7 +20,7 @@ import java.util.TreeMap;
 public final class AlterPartitionReassignmentsHandler
         extends MetadataLeaderHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> {
     public AlterPartitionReassignmentsHandler(MetadataLeader leader) {
-        super(ApiKey.ALTER_PARTITION_REASSIGNMENTS, leader, ClusterController::alterReassignments);
+        super(leader, ClusterController::alterReassignments);
     }
 
     @Override

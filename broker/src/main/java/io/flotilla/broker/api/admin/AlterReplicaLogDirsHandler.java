@@ -12,7 +12,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.log.dir.LogDirectory;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterReplicaLogDirsRequest;
 import io.flotilla.wire.message.AlterReplicaLogDirsResponse;
@@ -40,11 +39,6 @@ public final class AlterReplicaLogDirsHandler
         this.metadata = metadata;
         this.directories = directories;
         this.moves = moves;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_REPLICA_LOG_DIRS;
     }
 
     private record Asked(String topic, int partition, String path) {}

@@ -7,7 +7,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
@@ -26,7 +25,6 @@ public final class CreatePartitionsHandler
 
     public CreatePartitionsHandler(MetadataLeader leader, NewLeaders newLeaders, Quotas quotas) {
         super(
-                ApiKey.CREATE_PARTITIONS,
                 leader,
                 (controller, context, request) -> controller.createPartitions(
                         request, mutationQuota(quotas, context, FIRST_VERSION_WITH_QUOTA_ERROR)));

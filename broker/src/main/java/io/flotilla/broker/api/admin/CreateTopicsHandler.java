@@ -10,7 +10,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
@@ -29,7 +28,6 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
 
     public CreateTopicsHandler(MetadataLeader leader, NewLeaders newLeaders, Quotas quotas) {
         super(
-                ApiKey.CREATE_TOPICS,
                 leader,
                 (controller, context, request) -> controller.createTopics(
                         request, mutationQuota(quotas, context, FIRST_VERSION_WITH_QUOTA_ERROR)));

@@ -6,7 +6,6 @@ import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
@@ -19,7 +18,6 @@ public final class DeleteTopicsHandler extends MetadataLeaderHandler<DeleteTopic
 
     public DeleteTopicsHandler(MetadataLeader leader, Quotas quotas) {
         super(
-                ApiKey.DELETE_TOPICS,
                 leader,
                 (controller, context, request) -> controller.deleteTopics(
                         request,

@@ -6,7 +6,6 @@ import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
@@ -25,11 +24,6 @@ public final class DescribeClusterHandler implements Handler<DescribeClusterRequ
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLUSTER;
-    }
-
-    @Override
     public CompletableFuture<DescribeClusterResponse> handle(RequestContext context, DescribeClusterRequest request) {
         return CompletableFuture.completedFuture(answer(context, request));
     }
@@ -38,15 +32,6 @@ public final class DescribeClusterHandler implements Handler<DescribeClusterRequ
     @Override
     public Access<DescribeClusterRequest, DescribeClusterResponse> access() {
         return Access.checkedByHandler();
-    }
-
-    @Override
-    public DescribeClusterResponse error(
-            RequestContext context, DescribeClusterRequest request, ErrorCode error, String message) {
-        return DescribeClusterResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 
     private DescribeClusterResponse answer(RequestContext context, DescribeClusterRequest request) {

@@ -18,7 +18,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.telemetry.subscription.Subscription;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest.Resource;
@@ -60,11 +59,6 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         this.config = config;
         this.metadata = metadata;
         this.loggers = loggers;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CONFIGS;
     }
 
     @Override

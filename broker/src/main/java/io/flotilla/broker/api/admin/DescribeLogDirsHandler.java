@@ -10,8 +10,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.log.flush.DiskLoad;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
 import java.util.ArrayList;
@@ -37,11 +35,6 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_LOG_DIRS;
-    }
-
-    @Override
     public CompletableFuture<DescribeLogDirsResponse> handle(RequestContext context, DescribeLogDirsRequest request) {
         return dirs.describe(wanted(request)).thenApply(found -> answer(found, request.includeLoad()));
     }
@@ -49,12 +42,6 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
     @Override
     public Access<DescribeLogDirsRequest, DescribeLogDirsResponse> access() {
         return Access.cluster(Operation.DESCRIBE);
-    }
-
-    @Override
-    public DescribeLogDirsResponse error(
-            RequestContext context, DescribeLogDirsRequest request, ErrorCode error, String message) {
-        return DescribeLogDirsResponse.builder().errorCode(error.code()).build();
     }
 
     private DescribeLogDirsResponse answer(List<LogDir> found, boolean includeLoad) {

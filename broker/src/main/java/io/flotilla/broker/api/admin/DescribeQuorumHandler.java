@@ -14,7 +14,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.RaftStatus;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeQuorumRequest;
 import io.flotilla.wire.message.DescribeQuorumResponse;
@@ -49,16 +48,6 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_QUORUM;
-    }
-
-    @Override
-    public boolean onController() {
-        return true;
-    }
-
-    @Override
     public CompletableFuture<DescribeQuorumResponse> handle(RequestContext context, DescribeQuorumRequest request) {
         ReplicaView log = replica.get();
         if (log == null || !log.isLeading()) {
@@ -71,15 +60,6 @@ public final class DescribeQuorumHandler implements Handler<DescribeQuorumReques
     @Override
     public Access<DescribeQuorumRequest, DescribeQuorumResponse> access() {
         return Access.cluster(Operation.DESCRIBE);
-    }
-
-    @Override
-    public DescribeQuorumResponse error(
-            RequestContext context, DescribeQuorumRequest request, ErrorCode error, String message) {
-        return DescribeQuorumResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 
     private DescribeQuorumResponse describe(RequestContext context, DescribeQuorumRequest request, ReplicaView log) {

@@ -12,7 +12,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsResponse;
@@ -40,11 +39,6 @@ public final class DescribeTopicPartitionsHandler
     public DescribeTopicPartitionsHandler(ClusterView cluster, int maxPartitions) {
         this.cluster = cluster;
         this.maxPartitions = maxPartitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_TOPIC_PARTITIONS;
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ElectLeadersRequest;
 import io.flotilla.wire.message.ElectLeadersResponse;
@@ -40,11 +39,6 @@ public final class ElectLeadersHandler implements Handler<ElectLeadersRequest, E
     public ElectLeadersHandler(ClusterView cluster, LeaderTransfer transfer) {
         this.cluster = cluster;
         this.transfer = transfer;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ELECT_LEADERS;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest.Resource;
@@ -20,10 +19,7 @@ public final class IncrementalAlterConfigsHandler
     private final BrokerLoggers loggers;
 
     public IncrementalAlterConfigsHandler(MetadataLeader leader, BrokerLoggers loggers) {
-        super(
-                ApiKey.INCREMENTAL_ALTER_CONFIGS,
-                leader,
-                (controller, context, request) -> controller.alterConfigs(request, context.permissions()));
+        super(leader, (controller, context, request) -> controller.alterConfigs(request, context.permissions()));
         this.loggers = loggers;
     }
 

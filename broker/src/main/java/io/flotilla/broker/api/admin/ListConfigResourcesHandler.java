@@ -9,7 +9,6 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListConfigResourcesResponse;
@@ -33,11 +32,6 @@ public final class ListConfigResourcesHandler
 
     public ListConfigResourcesHandler(ClusterView cluster) {
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_CONFIG_RESOURCES;
     }
 
     @Override
@@ -77,11 +71,5 @@ public final class ListConfigResourcesHandler
     @Override
     public Access<ListConfigResourcesRequest, ListConfigResourcesResponse> access() {
         return Access.cluster(Operation.DESCRIBE_CONFIGS);
-    }
-
-    @Override
-    public ListConfigResourcesResponse error(
-            RequestContext context, ListConfigResourcesRequest request, ErrorCode error, String message) {
-        return ListConfigResourcesResponse.builder().errorCode(error.code()).build();
     }
 }

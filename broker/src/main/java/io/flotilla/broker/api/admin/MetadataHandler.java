@@ -17,7 +17,6 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.MetadataRequest;
@@ -58,11 +57,6 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         this.cluster = cluster;
         this.creator = creator;
         this.autoCreate = autoCreate;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.METADATA;
     }
 
     @Override

@@ -7,14 +7,12 @@ import io.flotilla.broker.quota.MutationQuota;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.ApiMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** Answers an API with one command to the metadata state machine. */
+/** Answers an API with one command to the metadata state machine. The API's schema must say {@code onController}. */
 public abstract class MetadataLeaderHandler<Q extends ApiMessage, R extends ApiMessage> implements Handler<Q, R> {
-    private final ApiKey api;
     private final MetadataLeader leader;
     private final Command<Q, R> command;
 
@@ -23,13 +21,11 @@ public abstract class MetadataLeaderHandler<Q extends ApiMessage, R extends ApiM
         Outcome<R> apply(ClusterController controller, RequestContext context, Q request);
     }
 
-    public MetadataLeaderHandler(
-            ApiKey api, MetadataLeader leader, BiFunction<ClusterController, Q, Outcome<R>> command) {
-        this(api, leader, (controller, context, request) -> command.apply(controller, request));
+    public MetadataLeaderHandler(MetadataLeader leader, BiFunction<ClusterController, Q, Outcome<R>> command) {
+        this(leader, (controller, context, request) -> command.apply(controller, request));
     }
 
-    public MetadataLeaderHandler(ApiKey api, MetadataLeader leader, Command<Q, R> command) {
-        this.api = api;
+    public MetadataLeaderHandler(MetadataLeader leader, Command<Q, R> command) {
         this.leader = leader;
         this.command = command;
     }
@@ -37,16 +33,6 @@ public abstract class MetadataLeaderHandler<Q extends ApiMessage, R extends ApiM
     /** Returns the sender's partition mutation quota. From {@code firstVersionWithError} on, it refuses an excess instead of only throttling. */
     static MutationQuota mutationQuota(Quotas quotas, RequestContext context, short firstVersionWithError) {
         return quotas.mutations(context.principal(), context.clientId(), context.apiVersion() >= firstVersionWithError);
-    }
-
-    @Override
-    public final ApiKey api() {
-        return api;
-    }
-
-    @Override
-    public final boolean onController() {
-        return true;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
 import io.flotilla.wire.message.RemoveRaftVoterResponse;
@@ -21,7 +20,7 @@ public final class RemoveRaftVoterHandler
     private final VoterChanges changes;
 
     public RemoveRaftVoterHandler(MetadataLeader leader, VoterChanges changes) {
-        super(ApiKey.REMOVE_RAFT_VOTER, leader, ClusterController::removeVoter);
+        super(leader, ClusterController::removeVoter);
         this.changes = changes;
     }
 
@@ -49,14 +48,5 @@ public final class RemoveRaftVoterHandler
     @Override
     public List<Change> changes(RemoveRaftVoterRequest request, RemoveRaftVoterResponse response) {
         return List.of(Change.ofCluster("voter " + request.voterId(), response.errorCode()));
-    }
-
-    @Override
-    public RemoveRaftVoterResponse error(
-            RequestContext context, RemoveRaftVoterRequest request, ErrorCode error, String message) {
-        return RemoveRaftVoterResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -3,11 +3,8 @@ package io.flotilla.broker.api.admin;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
-import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.UnregisterBrokerRequest;
 import io.flotilla.wire.message.UnregisterBrokerResponse;
 import java.util.List;
@@ -19,7 +16,7 @@ import java.util.List;
 public final class UnregisterBrokerHandler
         extends MetadataLeaderHandler<UnregisterBrokerRequest, UnregisterBrokerResponse> {
     public UnregisterBrokerHandler(MetadataLeader leader) {
-        super(ApiKey.UNREGISTER_BROKER, leader, ClusterController::unregisterBroker);
+        super(leader, ClusterController::unregisterBroker);
     }
 
     @Override
@@ -30,14 +27,5 @@ public final class UnregisterBrokerHandler
     @Override
     public List<Change> changes(UnregisterBrokerRequest request, UnregisterBrokerResponse response) {
         return List.of(Change.ofCluster("broker " + request.brokerId(), response.errorCode()));
-    }
-
-    @Override
-    public UnregisterBrokerResponse error(
-            RequestContext context, UnregisterBrokerRequest request, ErrorCode error, String message) {
-        return UnregisterBrokerResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

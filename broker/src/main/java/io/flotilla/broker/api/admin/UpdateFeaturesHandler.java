@@ -3,11 +3,8 @@ package io.flotilla.broker.api.admin;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
-import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
 import java.util.List;
@@ -17,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class UpdateFeaturesHandler extends MetadataLeaderHandler<UpdateFeaturesRequest, UpdateFeaturesResponse> {
     public UpdateFeaturesHandler(MetadataLeader leader) {
-        super(ApiKey.UPDATE_FEATURES, leader, ClusterController::updateFeatures);
+        super(leader, ClusterController::updateFeatures);
     }
 
     @Override
@@ -34,14 +31,5 @@ public final class UpdateFeaturesHandler extends MetadataLeaderHandler<UpdateFea
                 .map(update ->
                         Change.ofCluster(update.feature() + "=" + update.maxVersionLevel(), response.errorCode()))
                 .toList();
-    }
-
-    @Override
-    public UpdateFeaturesResponse error(
-            RequestContext context, UpdateFeaturesRequest request, ErrorCode error, String message) {
-        return UpdateFeaturesResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

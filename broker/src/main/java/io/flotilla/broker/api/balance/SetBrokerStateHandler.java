@@ -3,11 +3,8 @@ package io.flotilla.broker.api.balance;
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
-import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.SetBrokerStateRequest;
 import io.flotilla.wire.message.SetBrokerStateResponse;
@@ -16,14 +13,7 @@ import java.util.List;
 /** SetBrokerState (32050): starts or ends the maintenance or decommission of a broker. */
 public final class SetBrokerStateHandler extends MetadataLeaderHandler<SetBrokerStateRequest, SetBrokerStateResponse> {
     public SetBrokerStateHandler(MetadataLeader leader) {
-        super(ApiKey.SET_BROKER_STATE, leader, (controller, request) -> controller
-                .balance()
-                .setBrokerState(request));
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
+        super(leader, (controller, request) -> controller.balance().setBrokerState(request));
     }
 
     @Override
@@ -37,14 +27,5 @@ public final class SetBrokerStateHandler extends MetadataLeaderHandler<SetBroker
         return request.validateOnly()
                 ? List.of()
                 : List.of(Change.ofCluster("broker " + request.brokerId() + ": " + state, response.errorCode()));
-    }
-
-    @Override
-    public SetBrokerStateResponse error(
-            RequestContext context, SetBrokerStateRequest request, ErrorCode error, String message) {
-        return SetBrokerStateResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

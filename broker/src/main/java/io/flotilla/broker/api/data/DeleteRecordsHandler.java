@@ -14,7 +14,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteRecordsResponse;
@@ -40,11 +39,6 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest,
     public DeleteRecordsHandler(Partitions partitions, Clock clock) {
         this.partitions = partitions;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_RECORDS;
     }
 
     @Override

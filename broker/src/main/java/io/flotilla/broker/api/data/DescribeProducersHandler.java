@@ -12,7 +12,6 @@ import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeProducersResponse;
@@ -28,11 +27,6 @@ public final class DescribeProducersHandler implements Handler<DescribeProducers
 
     public DescribeProducersHandler(Partitions partitions) {
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_PRODUCERS;
     }
 
     @Override

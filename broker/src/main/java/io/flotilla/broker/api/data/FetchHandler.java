@@ -9,7 +9,6 @@ import io.flotilla.broker.request.FetchMemory;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.raft.quorum.NodeSet;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.FetchRequest;
@@ -57,11 +56,6 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         this.fetchMaxBytes = fetchMaxBytes;
         this.quotas = quotas;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.FETCH;
     }
 
     @Override
@@ -237,10 +231,5 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
     @Override
     public Access<FetchRequest, FetchResponse> access() {
         return Access.checkedByHandler();
-    }
-
-    @Override
-    public FetchResponse error(RequestContext context, FetchRequest request, ErrorCode error, String message) {
-        return FetchResponse.builder().errorCode(error.code()).build();
     }
 }

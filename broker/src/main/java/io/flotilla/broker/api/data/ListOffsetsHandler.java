@@ -13,7 +13,6 @@ import io.flotilla.log.StoredRecords;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.remote.Manifest;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;
@@ -49,11 +48,6 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest, Lis
 
     public ListOffsetsHandler(Partitions partitions) {
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_OFFSETS;
     }
 
     @Override

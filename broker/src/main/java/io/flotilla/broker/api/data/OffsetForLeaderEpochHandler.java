@@ -10,7 +10,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.index.EpochEnd;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetForLeaderEpochRequest;
 import io.flotilla.wire.message.OffsetForLeaderEpochResponse;
@@ -28,11 +27,6 @@ public final class OffsetForLeaderEpochHandler
 
     public OffsetForLeaderEpochHandler(Partitions partitions) {
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_FOR_LEADER_EPOCH;
     }
 
     @Override

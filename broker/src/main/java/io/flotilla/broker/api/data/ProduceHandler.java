@@ -23,7 +23,6 @@ import io.flotilla.broker.txnpartition.VerifiedAppends;
 import io.flotilla.broker.validation.CheckedAppends;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.loop.TaskBatch;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.Message;
@@ -62,11 +61,6 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         this.transactions = transactions;
         this.partitions = partitions;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.PRODUCE;
     }
 
     @Override

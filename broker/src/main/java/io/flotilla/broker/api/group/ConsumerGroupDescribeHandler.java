@@ -12,7 +12,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
 import io.flotilla.wire.message.ConsumerGroupDescribeResponse;
@@ -36,11 +35,6 @@ public final class ConsumerGroupDescribeHandler
     public ConsumerGroupDescribeHandler(GroupCoordinators coordinators, MetadataCache metadata) {
         this.coordinators = coordinators;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CONSUMER_GROUP_DESCRIBE;
     }
 
     @Override

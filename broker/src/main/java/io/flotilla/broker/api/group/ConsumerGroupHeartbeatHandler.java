@@ -14,7 +14,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
@@ -45,11 +44,6 @@ public final class ConsumerGroupHeartbeatHandler
         this.metadata = metadata;
         this.random = random;
         this.regexes = new RegexWorkers(blocking);
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CONSUMER_GROUP_HEARTBEAT;
     }
 
     @Override
@@ -125,14 +119,5 @@ public final class ConsumerGroupHeartbeatHandler
     @Override
     public Access<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> access() {
         return Access.resource(Operation.READ, ResourceType.GROUP, ConsumerGroupHeartbeatRequest::groupId);
-    }
-
-    @Override
-    public ConsumerGroupHeartbeatResponse error(
-            RequestContext context, ConsumerGroupHeartbeatRequest request, ErrorCode error, String message) {
-        return ConsumerGroupHeartbeatResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

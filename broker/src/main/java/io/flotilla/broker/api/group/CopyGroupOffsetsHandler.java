@@ -8,7 +8,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsResponse;
@@ -24,11 +23,6 @@ public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRe
 
     public CopyGroupOffsetsHandler(GroupCoordinators groups) {
         this.groups = groups;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.COPY_GROUP_OFFSETS;
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteGroupsResponse;
@@ -21,11 +20,6 @@ public final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest, D
 
     public DeleteGroupsHandler(GroupCoordinators coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_GROUPS;
     }
 
     @Override

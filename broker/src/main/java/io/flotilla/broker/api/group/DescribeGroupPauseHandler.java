@@ -6,8 +6,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeGroupPauseRequest;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import java.util.concurrent.CompletableFuture;
@@ -23,16 +21,6 @@ public final class DescribeGroupPauseHandler implements Handler<DescribeGroupPau
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_GROUP_PAUSE;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
-    }
-
-    @Override
     public Access<DescribeGroupPauseRequest, DescribeGroupPauseResponse> access() {
         return Access.resource(Operation.DESCRIBE, ResourceType.GROUP, DescribeGroupPauseRequest::groupId);
     }
@@ -42,11 +30,5 @@ public final class DescribeGroupPauseHandler implements Handler<DescribeGroupPau
             RequestContext context, DescribeGroupPauseRequest request) {
         String id = request.groupId();
         return GroupCalls.reply(coordinators.read(id, machine -> machine.describePause(id)), response -> response);
-    }
-
-    @Override
-    public DescribeGroupPauseResponse error(
-            RequestContext context, DescribeGroupPauseRequest request, ErrorCode error, String message) {
-        return DescribeGroupPauseResponse.builder().errorCode(error.code()).build();
     }
 }

@@ -9,7 +9,6 @@ import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeGroupsResponse;
@@ -24,11 +23,6 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
 
     public DescribeGroupsHandler(GroupCoordinators coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_GROUPS;
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.FindCoordinatorRequest;
@@ -36,11 +35,6 @@ public final class FindCoordinatorHandler implements Handler<FindCoordinatorRequ
     public FindCoordinatorHandler(Coordinators<?> groups, Coordinators<?> transactions) {
         this.groups = groups;
         this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.FIND_COORDINATOR;
     }
 
     @Override

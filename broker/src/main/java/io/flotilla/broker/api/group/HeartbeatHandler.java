@@ -7,7 +7,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.HeartbeatRequest;
 import io.flotilla.wire.message.HeartbeatResponse;
@@ -19,11 +18,6 @@ public final class HeartbeatHandler implements Handler<HeartbeatRequest, Heartbe
 
     public HeartbeatHandler(GroupCoordinators coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.HEARTBEAT;
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.JoinGroupResponse;
@@ -30,11 +29,6 @@ public final class JoinGroupHandler implements Handler<JoinGroupRequest, JoinGro
 
     public JoinGroupHandler(GroupCoordinators coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.JOIN_GROUP;
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.LeaveGroupRequest;
 import io.flotilla.wire.message.LeaveGroupResponse;
@@ -30,11 +29,6 @@ public final class LeaveGroupHandler implements Handler<LeaveGroupRequest, Leave
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.LEAVE_GROUP;
-    }
-
-    @Override
     public CompletableFuture<LeaveGroupResponse> handle(RequestContext context, LeaveGroupRequest request) {
         boolean several = context.apiVersion() >= SEVERAL_MEMBERS_SINCE;
         List<MemberIdentity> leaving = several
@@ -53,12 +47,6 @@ public final class LeaveGroupHandler implements Handler<LeaveGroupRequest, Leave
     @Override
     public Access<LeaveGroupRequest, LeaveGroupResponse> access() {
         return Access.resource(Operation.READ, ResourceType.GROUP, LeaveGroupRequest::groupId);
-    }
-
-    @Override
-    public LeaveGroupResponse error(
-            RequestContext context, LeaveGroupRequest request, ErrorCode error, String message) {
-        return LeaveGroupResponse.builder().errorCode(error.code()).build();
     }
 
     private static LeaveGroupResponse oneLeft(EachResult result) {

@@ -9,8 +9,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
 import java.util.ArrayList;
@@ -23,11 +21,6 @@ public final class ListGroupsHandler implements Handler<ListGroupsRequest, ListG
 
     public ListGroupsHandler(GroupCoordinators coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_GROUPS;
     }
 
     @Override
@@ -53,12 +46,6 @@ public final class ListGroupsHandler implements Handler<ListGroupsRequest, ListG
     @Override
     public Access<ListGroupsRequest, ListGroupsResponse> access() {
         return Access.checkedByHandler();
-    }
-
-    @Override
-    public ListGroupsResponse error(
-            RequestContext context, ListGroupsRequest request, ErrorCode error, String message) {
-        return ListGroupsResponse.builder().errorCode(error.code()).build();
     }
 
     private static ListGroupsResponse.Group listed(ListedGroup group) {

@@ -9,8 +9,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListIdleGroupsRequest;
 import io.flotilla.wire.message.ListIdleGroupsResponse;
 import java.util.List;
@@ -29,24 +27,8 @@ public final class ListIdleGroupsHandler implements Handler<ListIdleGroupsReques
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.LIST_IDLE_GROUPS;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
-    }
-
-    @Override
     public Access<ListIdleGroupsRequest, ListIdleGroupsResponse> access() {
         return Access.checkedByHandler();
-    }
-
-    @Override
-    public ListIdleGroupsResponse error(
-            RequestContext context, ListIdleGroupsRequest request, ErrorCode error, String message) {
-        return ListIdleGroupsResponse.builder().errorCode(error.code()).build();
     }
 
     @Override

@@ -15,7 +15,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetCommitResponse;
@@ -51,11 +50,6 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
         this.coordinators = coordinators;
         this.metadata = metadata;
         this.caughtUp = caughtUp;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_COMMIT;
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetDeleteRequest;
 import io.flotilla.wire.message.OffsetDeleteResponse;
@@ -30,11 +29,6 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
     public OffsetDeleteHandler(GroupCoordinators coordinators, MetadataCache metadata) {
         this.coordinators = coordinators;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_DELETE;
     }
 
     @Override
@@ -77,12 +71,6 @@ public final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest, O
         return changes.isEmpty()
                 ? List.of(new Change(ResourceType.GROUP.name(), request.groupId(), "", response.errorCode()))
                 : changes;
-    }
-
-    @Override
-    public OffsetDeleteResponse error(
-            RequestContext context, OffsetDeleteRequest request, ErrorCode error, String message) {
-        return OffsetDeleteResponse.builder().errorCode(error.code()).build();
     }
 
     private static boolean exists(TopicInfo topic, OffsetDeleteRequest.Partition partition) {

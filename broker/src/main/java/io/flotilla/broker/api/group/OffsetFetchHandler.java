@@ -16,7 +16,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.OffsetFetchRequest;
@@ -49,11 +48,6 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
     public OffsetFetchHandler(GroupCoordinators coordinators, MetadataCache metadata) {
         this.coordinators = coordinators;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_FETCH;
     }
 
     @Override

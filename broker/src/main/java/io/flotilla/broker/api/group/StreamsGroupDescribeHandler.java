@@ -8,7 +8,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;
 import io.flotilla.wire.message.StreamsGroupDescribeResponse;
@@ -24,11 +23,6 @@ public final class StreamsGroupDescribeHandler
 
     public StreamsGroupDescribeHandler(StreamsGroupCalls calls) {
         this.calls = calls;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.STREAMS_GROUP_DESCRIBE;
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupHeartbeatRequest;
 import io.flotilla.wire.message.StreamsGroupHeartbeatResponse;
@@ -28,11 +27,6 @@ public final class StreamsGroupHeartbeatHandler
     public StreamsGroupHeartbeatHandler(StreamsGroupCalls calls, StreamsTopicCreator topics) {
         this.calls = calls;
         this.topics = topics;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.STREAMS_GROUP_HEARTBEAT;
     }
 
     @Override

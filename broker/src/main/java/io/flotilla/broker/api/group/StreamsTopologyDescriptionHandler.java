@@ -5,8 +5,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.flotilla.wire.message.StreamsGroupTopologyDescriptionUpdateResponse;
 import java.util.concurrent.CompletableFuture;
@@ -24,11 +22,6 @@ public final class StreamsTopologyDescriptionHandler
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE;
-    }
-
-    @Override
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponse> handle(
             RequestContext context, StreamsGroupTopologyDescriptionUpdateRequest request) {
         return GroupCalls.reply(
@@ -42,14 +35,5 @@ public final class StreamsTopologyDescriptionHandler
             access() {
         return Access.resource(
                 Operation.READ, ResourceType.GROUP, StreamsGroupTopologyDescriptionUpdateRequest::groupId);
-    }
-
-    @Override
-    public StreamsGroupTopologyDescriptionUpdateResponse error(
-            RequestContext context,
-            StreamsGroupTopologyDescriptionUpdateRequest request,
-            ErrorCode error,
-            String message) {
-        return new StreamsGroupTopologyDescriptionUpdateResponse(0, error.code(), message);
     }
 }

@@ -9,7 +9,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.SyncGroupRequest;
 import io.flotilla.wire.message.SyncGroupResponse;
@@ -25,11 +24,6 @@ public final class SyncGroupHandler implements Handler<SyncGroupRequest, SyncGro
 
     public SyncGroupHandler(GroupCoordinators coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SYNC_GROUP;
     }
 
     @Override

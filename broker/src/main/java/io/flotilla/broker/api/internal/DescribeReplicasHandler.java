@@ -22,7 +22,6 @@ import io.flotilla.log.model.Remains;
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.RaftStatus;
 import io.flotilla.raft.quorum.NodeSet;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
@@ -67,16 +66,6 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
         this.linkedPeers = linkedPeers;
         this.clock = clock;
         this.clusterIds = clusterIds;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_REPLICAS;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     /** A partition that is asked about; all but its name and number may be null. */

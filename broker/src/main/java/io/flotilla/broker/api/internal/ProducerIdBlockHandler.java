@@ -4,10 +4,7 @@ import io.flotilla.broker.api.admin.MetadataLeaderHandler;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
-import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ProducerIdBlockRequest;
 import io.flotilla.wire.message.ProducerIdBlockResponse;
 
@@ -15,20 +12,11 @@ import io.flotilla.wire.message.ProducerIdBlockResponse;
 public final class ProducerIdBlockHandler
         extends MetadataLeaderHandler<ProducerIdBlockRequest, ProducerIdBlockResponse> {
     public ProducerIdBlockHandler(MetadataLeader leader) {
-        super(ApiKey.PRODUCER_ID_BLOCK, leader, ClusterController::allocateProducerIds);
+        super(leader, ClusterController::allocateProducerIds);
     }
 
     @Override
     public Access<ProducerIdBlockRequest, ProducerIdBlockResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
-    }
-
-    @Override
-    public ProducerIdBlockResponse error(
-            RequestContext context, ProducerIdBlockRequest request, ErrorCode error, String message) {
-        return ProducerIdBlockResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

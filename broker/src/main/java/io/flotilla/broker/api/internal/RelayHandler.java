@@ -7,7 +7,6 @@ import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.Route;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.RelayRequest;
@@ -28,11 +27,6 @@ public final class RelayHandler implements Handler<RelayRequest, RelayResponse> 
         this.nodeId = nodeId;
         this.relays = relays;
         this.table = table;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.RELAY;
     }
 
     @Override
@@ -78,11 +72,6 @@ public final class RelayHandler implements Handler<RelayRequest, RelayResponse> 
                 .thenApply(response -> RelayResponse.builder()
                         .body(PeerRelays.encode(response, version))
                         .build());
-    }
-
-    @Override
-    public RelayResponse error(RequestContext context, RelayRequest request, ErrorCode error, String message) {
-        return response(error);
     }
 
     private static RelayResponse response(ErrorCode error) {

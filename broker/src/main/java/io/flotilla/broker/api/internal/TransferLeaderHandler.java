@@ -56,11 +56,6 @@ public final class TransferLeaderHandler
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.TRANSFER_LEADER;
-    }
-
-    @Override
     public CompletableFuture<TransferLeaderResponse> handle(RequestContext context, TransferLeaderRequest request) {
         PartitionId partition = new PartitionId(request.topicId(), request.partition());
         return request.probe()
@@ -73,12 +68,6 @@ public final class TransferLeaderHandler
     @Override
     public Access<TransferLeaderRequest, TransferLeaderResponse> access() {
         return Access.cluster(Operation.CLUSTER_ACTION);
-    }
-
-    @Override
-    public TransferLeaderResponse error(
-            RequestContext context, TransferLeaderRequest request, ErrorCode error, String message) {
-        return response(error);
     }
 
     private static TransferLeaderResponse response(ErrorCode error) {

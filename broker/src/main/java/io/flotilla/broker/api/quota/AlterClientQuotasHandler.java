@@ -8,7 +8,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterClientQuotasRequest;
 import io.flotilla.wire.message.AlterClientQuotasResponse;
@@ -21,7 +20,7 @@ import java.util.stream.IntStream;
 public final class AlterClientQuotasHandler
         extends MetadataLeaderHandler<AlterClientQuotasRequest, AlterClientQuotasResponse> {
     public AlterClientQuotasHandler(MetadataLeader leader) {
-        super(ApiKey.ALTER_CLIENT_QUOTAS, leader, ClusterController::alterClientQuotas);
+        super(leader, ClusterController::alterClientQuotas);
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeClientQuotasRequest;
 import io.flotilla.wire.message.DescribeClientQuotasResponse;
@@ -30,11 +29,6 @@ public final class DescribeClientQuotasHandler
 
     public DescribeClientQuotasHandler(MetadataCache metadata) {
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLIENT_QUOTAS;
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.ApiMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -20,9 +19,8 @@ import org.jspecify.annotations.NullMarked;
 abstract class AclChangeHandler<Q extends ApiMessage, R extends ApiMessage> extends MetadataLeaderHandler<Q, R> {
     private final boolean hasAuthorizer;
 
-    AclChangeHandler(
-            ApiKey api, MetadataLeader leader, boolean hasAuthorizer, BiFunction<AclChanges, Q, Outcome<R>> command) {
-        super(api, leader, (controller, request) -> command.apply(controller.acls(), request));
+    AclChangeHandler(MetadataLeader leader, boolean hasAuthorizer, BiFunction<AclChanges, Q, Outcome<R>> command) {
+        super(leader, (controller, request) -> command.apply(controller.acls(), request));
         this.hasAuthorizer = hasAuthorizer;
     }
 

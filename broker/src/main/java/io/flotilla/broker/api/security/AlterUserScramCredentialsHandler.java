@@ -8,7 +8,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsResponse;
@@ -27,7 +26,6 @@ public final class AlterUserScramCredentialsHandler
         extends MetadataLeaderHandler<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> {
     public AlterUserScramCredentialsHandler(MetadataLeader leader, RandomSource random) {
         super(
-                ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
                 leader,
                 (controller, request) -> controller.alterUsers(request, random.secretBytes(ScramUsers.KEY_BYTES)));
     }

@@ -9,7 +9,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.HostPattern;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateAclsRequest;
 import io.flotilla.wire.message.CreateAclsResponse;
@@ -26,7 +25,7 @@ public final class CreateAclsHandler extends AclChangeHandler<CreateAclsRequest,
 
     /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
     public CreateAclsHandler(MetadataLeader leader, MetadataCache metadata, boolean enabled) {
-        super(ApiKey.CREATE_ACLS, leader, enabled, AclChanges::create);
+        super(leader, enabled, AclChanges::create);
         this.metadata = metadata;
     }
 

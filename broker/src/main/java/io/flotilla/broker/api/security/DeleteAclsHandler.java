@@ -5,7 +5,6 @@ import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteAclsRequest;
 import io.flotilla.wire.message.DeleteAclsResponse;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 public final class DeleteAclsHandler extends AclChangeHandler<DeleteAclsRequest, DeleteAclsResponse> {
     /** Creates the handler; {@code enabled} tells whether this broker has an authorizer. */
     public DeleteAclsHandler(MetadataLeader leader, boolean enabled) {
-        super(ApiKey.DELETE_ACLS, leader, enabled, AclChanges::delete);
+        super(leader, enabled, AclChanges::delete);
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.AclFilter;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourcePattern;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeAclsRequest;
 import io.flotilla.wire.message.DescribeAclsResponse;
@@ -38,11 +37,6 @@ public final class DescribeAclsHandler implements Handler<DescribeAclsRequest, D
                     "No authorizer is configured. To use ACLs, set authorizer.class.name="
                             + AuthorizerProperties.STANDARD + " on all brokers");
         }
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_ACLS;
     }
 
     @Override
@@ -86,14 +80,5 @@ public final class DescribeAclsHandler implements Handler<DescribeAclsRequest, D
         } catch (IllegalArgumentException e) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, e.getMessage());
         }
-    }
-
-    @Override
-    public DescribeAclsResponse error(
-            RequestContext context, DescribeAclsRequest request, ErrorCode error, String message) {
-        return DescribeAclsResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

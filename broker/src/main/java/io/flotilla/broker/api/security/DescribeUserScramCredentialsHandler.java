@@ -6,7 +6,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
 import io.flotilla.wire.message.DescribeUserScramCredentialsResponse;
@@ -26,11 +25,6 @@ public final class DescribeUserScramCredentialsHandler
 
     public DescribeUserScramCredentialsHandler(MetadataCache metadata) {
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS;
     }
 
     @Override

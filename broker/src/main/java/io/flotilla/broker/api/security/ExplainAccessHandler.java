@@ -15,7 +15,6 @@ import io.flotilla.broker.security.acl.Decision;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Requester;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ExplainAccessRequest;
 import io.flotilla.wire.message.ExplainAccessResponse;
@@ -39,16 +38,6 @@ public final class ExplainAccessHandler implements Handler<ExplainAccessRequest,
     /** Whether the answer depends on the ACLs, and so reveals some. */
     public static boolean asksForDecision(ExplainAccessRequest request) {
         return request.resourceName() != null;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.EXPLAIN_ACCESS;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -120,14 +109,5 @@ public final class ExplainAccessHandler implements Handler<ExplainAccessRequest,
             throw new IllegalArgumentException("No client can have this principal; write User:NAME or Group:NAME");
         }
         return new Requester(named, Groups.of(request.groups()), host);
-    }
-
-    @Override
-    public ExplainAccessResponse error(
-            RequestContext context, ExplainAccessRequest request, ErrorCode error, String message) {
-        return ExplainAccessResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -4,7 +4,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslAuthenticateResponse;
@@ -15,11 +14,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SaslAuthenticateHandler implements Handler<SaslAuthenticateRequest, SaslAuthenticateResponse> {
     @Override
-    public ApiKey api() {
-        return ApiKey.SASL_AUTHENTICATE;
-    }
-
-    @Override
     public Access<SaslAuthenticateRequest, SaslAuthenticateResponse> access() {
         return Access.open();
     }
@@ -27,14 +21,5 @@ public final class SaslAuthenticateHandler implements Handler<SaslAuthenticateRe
     @Override
     public CompletableFuture<SaslAuthenticateResponse> handle(RequestContext context, SaslAuthenticateRequest request) {
         throw new ApiException(ErrorCode.ILLEGAL_SASL_STATE, "No SASL login is under way on this connection");
-    }
-
-    @Override
-    public SaslAuthenticateResponse error(
-            RequestContext context, SaslAuthenticateRequest request, ErrorCode error, String message) {
-        return SaslAuthenticateResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -4,11 +4,9 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.SaslHandshakeRequest;
 import io.flotilla.wire.message.SaslHandshakeResponse;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -18,11 +16,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest, SaslHandshakeResponse> {
     @Override
-    public ApiKey api() {
-        return ApiKey.SASL_HANDSHAKE;
-    }
-
-    @Override
     public CompletableFuture<SaslHandshakeResponse> handle(RequestContext context, SaslHandshakeRequest request) {
         throw new ApiException(ErrorCode.ILLEGAL_SASL_STATE, "no SASL login can start on this connection");
     }
@@ -30,11 +23,5 @@ public final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest,
     @Override
     public Access<SaslHandshakeRequest, SaslHandshakeResponse> access() {
         return Access.open();
-    }
-
-    @Override
-    public SaslHandshakeResponse error(
-            RequestContext context, SaslHandshakeRequest request, ErrorCode error, String message) {
-        return new SaslHandshakeResponse(error.code(), List.of());
     }
 }

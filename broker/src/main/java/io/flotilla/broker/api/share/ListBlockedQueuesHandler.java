@@ -9,8 +9,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.share.SharePartitions;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListBlockedQueuesRequest;
 import io.flotilla.wire.message.ListBlockedQueuesResponse;
 import io.flotilla.wire.message.ListBlockedQueuesResponse.Queue;
@@ -26,16 +24,6 @@ public final class ListBlockedQueuesHandler implements Handler<ListBlockedQueues
     public ListBlockedQueuesHandler(SharePartitions partitions, MetadataCache metadata) {
         this.partitions = partitions;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_BLOCKED_QUEUES;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -63,11 +51,5 @@ public final class ListBlockedQueuesHandler implements Handler<ListBlockedQueues
         return permissions.hasOnCluster(Operation.DESCRIBE)
                 || (permissions.has(Operation.DESCRIBE, ResourceType.GROUP, groupId)
                         && permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic));
-    }
-
-    @Override
-    public ListBlockedQueuesResponse error(
-            RequestContext context, ListBlockedQueuesRequest request, ErrorCode error, String message) {
-        return ListBlockedQueuesResponse.builder().errorCode(error.code()).build();
     }
 }

@@ -7,8 +7,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.share.AcknowledgeResult;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ShareAcknowledgeRequest;
 import io.flotilla.wire.message.ShareAcknowledgeResponse;
 import java.util.ArrayList;
@@ -27,11 +25,6 @@ public final class ShareAcknowledgeHandler implements Handler<ShareAcknowledgeRe
 
     public ShareAcknowledgeHandler(ShareRequests requests) {
         this.requests = requests;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_ACKNOWLEDGE;
     }
 
     @Override
@@ -83,15 +76,6 @@ public final class ShareAcknowledgeHandler implements Handler<ShareAcknowledgeRe
                         .toList())
                 .nodeEndpoints(hints.endpoints((broker, address) -> new ShareAcknowledgeResponse.NodeEndpoint(
                         broker.id(), address.host(), address.port(), broker.rack())))
-                .build();
-    }
-
-    @Override
-    public ShareAcknowledgeResponse error(
-            RequestContext context, ShareAcknowledgeRequest request, ErrorCode error, String message) {
-        return ShareAcknowledgeResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
                 .build();
     }
 }

@@ -13,7 +13,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.share.AcknowledgeResult;
 import io.flotilla.broker.share.Acquired;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.message.ShareFetchResponse;
@@ -46,11 +45,6 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
         this.waiting = waiting;
         this.fetchMaxBytes = fetchMaxBytes;
         this.quotas = quotas;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_FETCH;
     }
 
     @Override
@@ -253,14 +247,5 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
             answer.records(records.batches()).acquiredRecords(records.ranges());
         }
         return answer.build();
-    }
-
-    @Override
-    public ShareFetchResponse error(
-            RequestContext context, ShareFetchRequest request, ErrorCode error, String message) {
-        return ShareFetchResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -11,7 +11,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.sharestate.ShareOffsets;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
@@ -38,11 +37,6 @@ public final class AlterShareGroupOffsetsHandler
         this.groups = groups;
         this.offsets = offsets;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_SHARE_GROUP_OFFSETS;
     }
 
     /** The handler checks the topics. */
@@ -124,11 +118,5 @@ public final class AlterShareGroupOffsetsHandler
         return changes.isEmpty()
                 ? List.of(new Change(ResourceType.GROUP.name(), request.groupId(), "", response.errorCode()))
                 : changes;
-    }
-
-    @Override
-    public AlterShareGroupOffsetsResponse error(
-            RequestContext context, AlterShareGroupOffsetsRequest request, ErrorCode error, String message) {
-        return new AlterShareGroupOffsetsResponse(0, error.code(), message, List.of());
     }
 }

@@ -10,7 +10,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.sharestate.ShareOffsets;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsResponse;
@@ -32,11 +31,6 @@ public final class DeleteShareGroupOffsetsHandler
         this.groups = groups;
         this.offsets = offsets;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_SHARE_GROUP_OFFSETS;
     }
 
     /** The handler checks the topics. */
@@ -105,11 +99,5 @@ public final class DeleteShareGroupOffsetsHandler
                                 "offsets of " + topic.topicName(),
                                 topic.errorCode()))
                         .toList();
-    }
-
-    @Override
-    public DeleteShareGroupOffsetsResponse error(
-            RequestContext context, DeleteShareGroupOffsetsRequest request, ErrorCode error, String message) {
-        return new DeleteShareGroupOffsetsResponse(0, error.code(), message, List.of());
     }
 }

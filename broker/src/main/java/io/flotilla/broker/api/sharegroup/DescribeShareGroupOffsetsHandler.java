@@ -13,7 +13,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.sharestate.ShareOffsets;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
@@ -51,11 +50,6 @@ public final class DescribeShareGroupOffsetsHandler
         this.offsets = offsets;
         this.endOffsets = endOffsets;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS;
     }
 
     /** The handler checks the topics. */

@@ -8,7 +8,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
 import io.flotilla.wire.message.ShareGroupDescribeResponse;
@@ -21,11 +20,6 @@ public final class ShareGroupDescribeHandler implements Handler<ShareGroupDescri
 
     public ShareGroupDescribeHandler(ShareGroupCalls groups) {
         this.groups = groups;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_GROUP_DESCRIBE;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ShareGroupHeartbeatRequest;
 import io.flotilla.wire.message.ShareGroupHeartbeatResponse;
@@ -21,11 +20,6 @@ public final class ShareGroupHeartbeatHandler
 
     public ShareGroupHeartbeatHandler(ShareGroupCalls groups) {
         this.groups = groups;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_GROUP_HEARTBEAT;
     }
 
     @Override
@@ -53,14 +47,5 @@ public final class ShareGroupHeartbeatHandler
                         request.groupId(),
                         share -> share.heartbeat(request, clientId, "/" + context.clientAddress()))
                 .exceptionally(ShareGroupCalls.refusal((error, message) -> error(context, request, error, message)));
-    }
-
-    @Override
-    public ShareGroupHeartbeatResponse error(
-            RequestContext context, ShareGroupHeartbeatRequest request, ErrorCode error, String message) {
-        return ShareGroupHeartbeatResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -16,8 +16,6 @@ import io.flotilla.broker.tier.BackupStatus;
 import io.flotilla.broker.tier.TieredPartitions;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
@@ -56,16 +54,6 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
         this.partitions = partitions;
         this.monitor = monitor;
         this.state = state;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_BACKUP;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -158,11 +146,5 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                 status.storedBytes(),
                 status.problem(),
                 status.lost());
-    }
-
-    @Override
-    public DescribeBackupResponse error(
-            RequestContext context, DescribeBackupRequest request, ErrorCode error, String message) {
-        return DescribeBackupResponse.builder().errorCode(error.code()).build();
     }
 }

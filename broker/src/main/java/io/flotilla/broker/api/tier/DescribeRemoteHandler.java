@@ -8,8 +8,6 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeRemoteResponse;
 import io.flotilla.wire.message.DescribeRemoteResponse.Partition;
@@ -27,16 +25,6 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
     public DescribeRemoteHandler(RemoteCalls store, Replicas replicas) {
         this.store = store;
         this.replicas = replicas;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_REMOTE;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -68,11 +56,5 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
                 replica.id().partition(),
                 replica.stored().manifest().sizeInBytes(),
                 localOnlyBytes);
-    }
-
-    @Override
-    public DescribeRemoteResponse error(
-            RequestContext context, DescribeRemoteRequest request, ErrorCode error, String message) {
-        return DescribeRemoteResponse.builder().errorCode(error.code()).build();
     }
 }

@@ -4,8 +4,6 @@ import io.flotilla.broker.clusterbackup.RestoreCheck;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FinishRestoreRequest;
 import io.flotilla.wire.message.FinishRestoreResponse;
 import java.util.List;
@@ -14,16 +12,6 @@ import java.util.concurrent.CompletableFuture;
 /** FinishRestore (32142): records the end of a restore, so that repeating it undoes no deletion. */
 public record FinishRestoreHandler(MetadataLeader controller)
         implements RestoreHandler<FinishRestoreRequest, FinishRestoreResponse> {
-    @Override
-    public ApiKey api() {
-        return ApiKey.FINISH_RESTORE;
-    }
-
-    @Override
-    public boolean onController() {
-        return true;
-    }
-
     @Override
     public List<Change> changes(FinishRestoreRequest request, FinishRestoreResponse response) {
         return List.of(
@@ -36,14 +24,5 @@ public record FinishRestoreHandler(MetadataLeader controller)
         return controller
                 .run(machine -> machine.backups().finishRestore(name))
                 .thenApply(done -> FinishRestoreResponse.builder().build());
-    }
-
-    @Override
-    public FinishRestoreResponse error(
-            RequestContext context, FinishRestoreRequest request, ErrorCode error, String message) {
-        return FinishRestoreResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

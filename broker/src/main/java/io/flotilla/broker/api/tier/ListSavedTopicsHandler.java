@@ -7,8 +7,6 @@ import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.restore.TopicRescue;
 import io.flotilla.broker.restore.TopicRestore;
 import io.flotilla.broker.tier.backup.Catalog;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
 import io.flotilla.wire.message.SavedTopic;
@@ -22,11 +20,6 @@ public final class ListSavedTopicsHandler implements RestoreHandler<ListSavedTop
     public ListSavedTopicsHandler(RemoteCalls store, MetadataCache metadata) {
         this.store = store;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_SAVED_TOPICS;
     }
 
     @Override
@@ -65,14 +58,5 @@ public final class ListSavedTopicsHandler implements RestoreHandler<ListSavedTop
                 topic.backupId(),
                 topic.deletedMs(),
                 own);
-    }
-
-    @Override
-    public ListSavedTopicsResponse error(
-            RequestContext context, ListSavedTopicsRequest request, ErrorCode error, String message) {
-        return ListSavedTopicsResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -17,7 +17,6 @@ import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RescueTopicResponse;
@@ -39,16 +38,6 @@ public record RescueTopicHandler(
         @Nullable Authorizer authorizer,
         Environment environment)
         implements RestoreHandler<RescueTopicRequest, RescueTopicResponse> {
-    @Override
-    public ApiKey api() {
-        return ApiKey.RESCUE_TOPIC;
-    }
-
-    @Override
-    public boolean onController() {
-        return true;
-    }
-
     @Override
     public List<Change> changes(RescueTopicRequest request, RescueTopicResponse response) {
         String what = "restore from topic " + request.name() + (request.withDeleted() ? " with deleted records" : "");
@@ -90,14 +79,5 @@ public record RescueTopicHandler(
                     "The ACLs would let %s read '%s', but not '%s'. Change them, or choose another name"
                             .formatted(reader, target, source));
         }
-    }
-
-    @Override
-    public RescueTopicResponse error(
-            RequestContext context, RescueTopicRequest request, ErrorCode error, String message) {
-        return RescueTopicResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

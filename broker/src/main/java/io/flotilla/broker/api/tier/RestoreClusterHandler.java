@@ -9,8 +9,6 @@ import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreClusterResponse;
 import java.util.List;
@@ -38,16 +36,6 @@ public final class RestoreClusterHandler implements RestoreHandler<RestoreCluste
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.RESTORE_CLUSTER;
-    }
-
-    @Override
-    public boolean onController() {
-        return true;
-    }
-
-    @Override
     public List<Change> changes(RestoreClusterRequest request, RestoreClusterResponse response) {
         return request.beforeTopics() || request.afterTopics()
                 ? List.of(Change.ofCluster("restore the state of cluster " + request.clusterId(), response.errorCode()))
@@ -64,14 +52,5 @@ public final class RestoreClusterHandler implements RestoreHandler<RestoreCluste
                         image,
                         readsGroups))
                 .thenCompose(restore -> restore.run(controller, request));
-    }
-
-    @Override
-    public RestoreClusterResponse error(
-            RequestContext context, RestoreClusterRequest request, ErrorCode error, String message) {
-        return RestoreClusterResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

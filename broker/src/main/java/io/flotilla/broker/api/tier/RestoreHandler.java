@@ -12,16 +12,6 @@ import io.flotilla.wire.message.ApiMessage;
 /** A private request that Flotilla's restore commands send. */
 interface RestoreHandler<Q extends ApiMessage, R extends ApiMessage> extends Handler<Q, R> {
     @Override
-    default boolean advertised() {
-        return false;
-    }
-
-    @Override
-    default boolean forCommands() {
-        return true;
-    }
-
-    @Override
     default Access<Q, R> access() {
         return Access.cluster(Operation.ALTER);
     }

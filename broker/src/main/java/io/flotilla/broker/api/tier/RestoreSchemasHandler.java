@@ -16,7 +16,6 @@ import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.CorruptObjectException;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RestoreSchemasRequest;
 import io.flotilla.wire.message.RestoreSchemasResponse;
@@ -43,11 +42,6 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
         this.store = store;
         this.metadata = metadata;
         this.registry = registry;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.RESTORE_SCHEMAS;
     }
 
     @Override
@@ -118,15 +112,6 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
                 .problems(Stream.concat(
                                 unread.stream().map(why -> "Schemas are missing: " + why), result.problems().stream())
                         .toList())
-                .build();
-    }
-
-    @Override
-    public RestoreSchemasResponse error(
-            RequestContext context, RestoreSchemasRequest request, ErrorCode error, String message) {
-        return RestoreSchemasResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
                 .build();
     }
 }

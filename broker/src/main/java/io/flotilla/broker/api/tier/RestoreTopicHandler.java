@@ -11,8 +11,6 @@ import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.restore.TopicRestore;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import java.util.List;
@@ -44,16 +42,6 @@ public final class RestoreTopicHandler implements RestoreHandler<RestoreTopicReq
     }
 
     @Override
-    public ApiKey api() {
-        return ApiKey.RESTORE_TOPIC;
-    }
-
-    @Override
-    public boolean onController() {
-        return true;
-    }
-
-    @Override
     public List<Change> changes(RestoreTopicRequest request, RestoreTopicResponse response) {
         return request.dryRun()
                 ? List.of()
@@ -66,14 +54,5 @@ public final class RestoreTopicHandler implements RestoreHandler<RestoreTopicReq
         MetadataImage image = metadata.image();
         return new TopicRestore(store, controller, image, request)
                 .run(Identifiers.random(random.newGenerator()), layers.apply(image), offsets);
-    }
-
-    @Override
-    public RestoreTopicResponse error(
-            RequestContext context, RestoreTopicRequest request, ErrorCode error, String message) {
-        return RestoreTopicResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -17,7 +17,6 @@ import io.flotilla.broker.tier.generation.BackupCheck;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.CorruptObjectException;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.VerifyBackupRequest;
@@ -48,16 +47,6 @@ public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, V
         this.metadata = metadata;
         this.layers = layers;
         this.environment = environment;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.VERIFY_BACKUP;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -109,14 +98,5 @@ public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, V
         } catch (CorruptObjectException e) {
             return List.of(String.valueOf(e.getMessage()));
         }
-    }
-
-    @Override
-    public VerifyBackupResponse error(
-            RequestContext context, VerifyBackupRequest request, ErrorCode error, String message) {
-        return VerifyBackupResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

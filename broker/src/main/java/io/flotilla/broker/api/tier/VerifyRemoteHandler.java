@@ -14,7 +14,6 @@ import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.remote.Manifest;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.VerifyRemoteRequest;
 import io.flotilla.wire.message.VerifyRemoteResponse;
@@ -30,16 +29,6 @@ public final class VerifyRemoteHandler implements Handler<VerifyRemoteRequest, V
         this.store = store;
         this.metadata = metadata;
         this.replicas = replicas;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.VERIFY_REMOTE;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -71,14 +60,5 @@ public final class VerifyRemoteHandler implements Handler<VerifyRemoteRequest, V
                         // Retention may have deleted the object meanwhile.
                         .problem(check.nextOffset() > replica.logStartOffset() ? check.problem() : null)
                         .build());
-    }
-
-    @Override
-    public VerifyRemoteResponse error(
-            RequestContext context, VerifyRemoteRequest request, ErrorCode error, String message) {
-        return VerifyRemoteResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -9,7 +9,6 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TxnPartition;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddOffsetsToTxnResponse;
@@ -32,11 +31,6 @@ public final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequ
         this.offsetsPartitions = offsetsPartitions;
         this.coordinators = coordinators;
         this.groups = groups;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ADD_OFFSETS_TO_TXN;
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TxnPartition;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddPartitionsToTxnRequest;
 import io.flotilla.wire.message.AddPartitionsToTxnResponse;
@@ -40,11 +39,6 @@ public final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToT
     public AddPartitionsToTxnHandler(TransactionCoordinators coordinators, MetadataCache metadata) {
         this.coordinators = coordinators;
         this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ADD_PARTITIONS_TO_TXN;
     }
 
     /** Returns whether a request names a partition that this broker's metadata lacks, perhaps only because it lags. */

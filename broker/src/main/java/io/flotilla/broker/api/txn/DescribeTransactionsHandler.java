@@ -12,7 +12,6 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.Transaction;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TxnPartition;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.DescribeTransactionsResponse;
@@ -29,11 +28,6 @@ public final class DescribeTransactionsHandler
 
     public DescribeTransactionsHandler(TransactionCoordinators coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_TRANSACTIONS;
     }
 
     @Override

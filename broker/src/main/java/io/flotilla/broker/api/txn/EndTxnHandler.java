@@ -7,8 +7,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionCoordinators;
-import io.flotilla.wire.frame.ApiKey;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.EndTxnRequest;
 import io.flotilla.wire.message.EndTxnResponse;
 import java.util.concurrent.CompletableFuture;
@@ -24,11 +22,6 @@ public final class EndTxnHandler implements Handler<EndTxnRequest, EndTxnRespons
 
     public EndTxnHandler(TransactionCoordinators coordinators) {
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.END_TXN;
     }
 
     @Override
@@ -48,10 +41,5 @@ public final class EndTxnHandler implements Handler<EndTxnRequest, EndTxnRespons
     @Override
     public Access<EndTxnRequest, EndTxnResponse> access() {
         return Access.resource(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, EndTxnRequest::transactionalId);
-    }
-
-    @Override
-    public EndTxnResponse error(RequestContext context, EndTxnRequest request, ErrorCode error, String message) {
-        return EndTxnResponse.builder().errorCode(error.code()).build();
     }
 }

@@ -9,7 +9,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionCoordinators;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.InitProducerIdRequest;
 import io.flotilla.wire.message.InitProducerIdResponse;
@@ -31,11 +30,6 @@ public final class InitProducerIdHandler implements Handler<InitProducerIdReques
     public InitProducerIdHandler(ProducerIds ids, TransactionCoordinators coordinators) {
         this.ids = ids;
         this.coordinators = coordinators;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.INIT_PRODUCER_ID;
     }
 
     @Override

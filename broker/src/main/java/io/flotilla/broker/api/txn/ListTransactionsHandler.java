@@ -11,7 +11,6 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.Transaction;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TransactionState;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.ListTransactionsResponse;
@@ -43,11 +42,6 @@ public final class ListTransactionsHandler implements Handler<ListTransactionsRe
         this.regexes = new RegexWorkers(matching);
         this.coordinators = coordinators;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_TRANSACTIONS;
     }
 
     @Override
@@ -90,12 +84,6 @@ public final class ListTransactionsHandler implements Handler<ListTransactionsRe
     @Override
     public Access<ListTransactionsRequest, ListTransactionsResponse> access() {
         return Access.checkedByHandler();
-    }
-
-    @Override
-    public ListTransactionsResponse error(
-            RequestContext context, ListTransactionsRequest request, ErrorCode error, String message) {
-        return ListTransactionsResponse.builder().errorCode(error.code()).build();
     }
 
     private static ListTransactionsResponse response(

@@ -18,7 +18,6 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionVerifier;
 import io.flotilla.broker.txn.TxnPartition;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.TxnOffsetCommitResponse;
@@ -59,11 +58,6 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
         this.verifier = verifier;
         this.metadata = metadata;
         this.caughtUp = caughtUp;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.TXN_OFFSET_COMMIT;
     }
 
     /** Returns whether this broker's metadata lacks every partition of a request, which then never reaches a coordinator. */

@@ -11,7 +11,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.txn.TxnPartition;
 import io.flotilla.broker.txnpartition.MarkerWriter;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.WriteTxnMarkersRequest;
 import io.flotilla.wire.message.WriteTxnMarkersResponse;
@@ -34,11 +33,6 @@ public final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequ
     public WriteTxnMarkersHandler(FeatureGate gate, MarkerWriter writer) {
         this.gate = gate;
         this.writer = writer;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.WRITE_TXN_MARKERS;
     }
 
     @Override

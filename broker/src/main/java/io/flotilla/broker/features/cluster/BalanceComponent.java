@@ -1,8 +1,6 @@
 package io.flotilla.broker.features.cluster;
 
 import io.flotilla.broker.api.admin.ElectLeadersHandler;
-import io.flotilla.broker.api.balance.DescribeBalanceHandler;
-import io.flotilla.broker.api.balance.RebalanceHandler;
 import io.flotilla.broker.api.balance.SetBrokerStateHandler;
 import io.flotilla.broker.api.internal.TransferLeaderHandler;
 import io.flotilla.broker.balance.BalanceQueries;
@@ -19,11 +17,20 @@ import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
+import io.flotilla.wire.message.DescribeBalanceRequest;
+import io.flotilla.wire.message.RebalanceRequest;
+import io.flotilla.wire.message.RebalanceResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Moves replicas and leaders: for balance, maintenance and decommissions, and on request. */
@@ -74,8 +81,24 @@ public final class BalanceComponent implements Component {
                 new ElectLeadersHandler(parts.view(), transfer),
                 transfer,
                 new SetBrokerStateHandler(controller),
-                new DescribeBalanceHandler(queries),
-                new RebalanceHandler(queries));
+                Handler.of(
+                        DescribeBalanceRequest.class,
+                        Access.cluster(Operation.DESCRIBE),
+                        (context, request) -> queries.describe(request, visibleTopics(context))),
+                Handler.of(
+                                RebalanceRequest.class,
+                                Access.cluster(Operation.ALTER),
+                                (context, request) -> queries.rebalance(request, visibleTopics(context)))
+                        .audited(BalanceComponent::changes));
+    }
+
+    private static Predicate<String> visibleTopics(RequestContext context) {
+        return topic -> context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, topic);
+    }
+
+    private static List<Change> changes(RebalanceRequest request, RebalanceResponse response) {
+        String action = request.unpin() ? "unpin and rebalance" : "rebalance";
+        return request.dryRun() ? List.of() : List.of(Change.ofCluster(action, response.errorCode()));
     }
 
     @Override

@@ -9,14 +9,11 @@ import io.flotilla.broker.api.admin.CreateTopicsHandler;
 import io.flotilla.broker.api.admin.DeleteTopicsHandler;
 import io.flotilla.broker.api.admin.DescribeQuorumHandler;
 import io.flotilla.broker.api.admin.IncrementalAlterConfigsHandler;
-import io.flotilla.broker.api.admin.ListPartitionReassignmentsHandler;
 import io.flotilla.broker.api.admin.NewLeaders;
 import io.flotilla.broker.api.admin.RemoveRaftVoterHandler;
 import io.flotilla.broker.api.admin.UnregisterBrokerHandler;
 import io.flotilla.broker.api.admin.UpdateFeaturesHandler;
 import io.flotilla.broker.api.admin.VoterChanges;
-import io.flotilla.broker.api.internal.AssignmentReachedHandler;
-import io.flotilla.broker.api.internal.MetadataBegunHandler;
 import io.flotilla.broker.api.internal.ProducerIdBlockHandler;
 import io.flotilla.broker.api.internal.RegisterBrokerHandler;
 import io.flotilla.broker.api.quota.AlterClientQuotasHandler;
@@ -39,10 +36,17 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.log.LogOffsets;
 import io.flotilla.log.model.LogId;
 import io.flotilla.raft.core.RecoveryTerms;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AssignmentReachedRequest;
+import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
+import io.flotilla.wire.message.MetadataBegunRequest;
+import io.flotilla.wire.message.MetadataBegunResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -149,8 +153,14 @@ public final class ControllerComponent implements Component {
                 new CreatePartitionsHandler(leader, newLeaders, parts.quotas()),
                 new DeleteTopicsHandler(leader, parts.quotas()),
                 new AlterPartitionReassignmentsHandler(leader),
-                new ListPartitionReassignmentsHandler(leader),
-                new AssignmentReachedHandler(leader),
+                Handler.of(
+                        ListPartitionReassignmentsRequest.class,
+                        Access.cluster(Operation.DESCRIBE),
+                        (context, request) -> leader.run(controller -> controller.listReassignments(request))),
+                Handler.of(
+                        AssignmentReachedRequest.class,
+                        Access.cluster(Operation.CLUSTER_ACTION),
+                        (context, request) -> leader.run(controller -> controller.assignmentReached(request))),
                 new AlterClientQuotasHandler(leader),
                 new AlterConfigsHandler(leader),
                 new IncrementalAlterConfigsHandler(
@@ -158,7 +168,12 @@ public final class ControllerComponent implements Component {
                 new AddRaftVoterHandler(leader, voterChanges),
                 new RemoveRaftVoterHandler(leader, voterChanges),
                 new DescribeQuorumHandler(metadata, parts::metadataReplica, clock),
-                new MetadataBegunHandler(parts.metadataBirth()::begun),
+                Handler.of(
+                        MetadataBegunRequest.class,
+                        Access.cluster(Operation.CLUSTER_ACTION),
+                        (context, request) -> parts.metadataBirth()
+                                .begun()
+                                .thenApply(begun -> new MetadataBegunResponse(ErrorCode.NONE.code(), begun))),
                 new RegisterBrokerHandler(leader),
                 new UnregisterBrokerHandler(leader),
                 new UpdateFeaturesHandler(leader),

@@ -1,8 +1,8 @@
 package io.flotilla.broker.features.coordinators;
 
-import io.flotilla.broker.api.sharegroup.ShareStateHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.ShareCoordinatorProperties;
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
@@ -12,13 +12,22 @@ import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.client.InternalTopics;
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.sharestate.CoordinatedStateStore;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.sharestate.ShareOffsets;
 import io.flotilla.broker.sharestate.ShareStateStore;
 import io.flotilla.log.model.LogId;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
+import io.flotilla.wire.message.ReadShareStateRequest;
+import io.flotilla.wire.message.ShareOffsetsRequest;
+import io.flotilla.wire.message.WriteShareStateRequest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** The durable state of share groups: the coordinators on {@code __share_group_state}, and this broker's clients of them. */
@@ -83,7 +92,18 @@ public final class ShareStateComponent implements Component {
 
     @Override
     public List<Handler<?, ?>> handlers() {
-        return ShareStateHandler.all(coordinators);
+        return List.of(
+                betweenBrokers(ReadShareStateRequest.class, coordinators::read),
+                betweenBrokers(WriteShareStateRequest.class, coordinators::write),
+                betweenBrokers(ShareOffsetsRequest.class, coordinators::offsets));
+    }
+
+    private static <Q extends ApiRequest<R>, R extends ApiMessage> Handler<Q, R> betweenBrokers(
+            Class<Q> requestType, Function<Q, CompletableFuture<R>> command) {
+        return Handler.of(
+                requestType, Access.cluster(Operation.CLUSTER_ACTION), (context, request) -> command.apply(request)
+                        .exceptionally(failure -> request.errorResponse(
+                                CoordinatorException.errorOf(failure).code(), null)));
     }
 
     @Override

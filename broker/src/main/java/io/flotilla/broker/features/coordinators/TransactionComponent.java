@@ -7,12 +7,12 @@ import io.flotilla.broker.api.txn.DescribeTransactionsHandler;
 import io.flotilla.broker.api.txn.EndTxnHandler;
 import io.flotilla.broker.api.txn.InitProducerIdHandler;
 import io.flotilla.broker.api.txn.ListTransactionsHandler;
-import io.flotilla.broker.api.txn.TransactionOutcomesHandler;
 import io.flotilla.broker.api.txn.TxnOffsetCommitHandler;
 import io.flotilla.broker.api.txn.WriteTxnMarkersHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.GroupProperties;
 import io.flotilla.broker.config.properties.TransactionProperties;
+import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.core.BrokerParts;
@@ -29,8 +29,10 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.client.InternalTopics;
 import io.flotilla.broker.metadata.client.ProducerIds;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.UpToDateHandler;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.txn.MarkerSender;
 import io.flotilla.broker.txn.TransactionCoordinators;
 import io.flotilla.broker.txn.TransactionServices;
@@ -41,6 +43,7 @@ import io.flotilla.broker.txnpartition.MarkerWriter;
 import io.flotilla.broker.txnpartition.VerifiedAppends;
 import io.flotilla.log.model.LogId;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.message.TransactionOutcomesRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -187,7 +190,13 @@ public final class TransactionComponent implements Component {
                         coordinators,
                         parts.environment().clock(),
                         parts.environment().scheduler().pool("patterns", 1)),
-                new TransactionOutcomesHandler(coordinators));
+                Handler.of(
+                        TransactionOutcomesRequest.class,
+                        Access.cluster(Operation.CLUSTER_ACTION),
+                        (context, request) -> coordinators
+                                .outcomes(request)
+                                .exceptionally(failure -> request.errorResponse(
+                                        CoordinatorException.errorOf(failure).code(), null))));
     }
 
     @Override

@@ -6,10 +6,16 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.features.coordinators.GroupComponent;
 import io.flotilla.broker.features.coordinators.TransactionComponent;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.broker.monitor.DescribeMemoryHandler;
 import io.flotilla.broker.monitor.MemoryHealth;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.message.DescribeMemoryRequest;
+import io.flotilla.wire.message.DescribeMemoryResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /** Reports full memory pools in the health check, the metrics and the log. */
@@ -41,7 +47,16 @@ public final class MemoryHealthComponent implements Component {
 
     @Override
     public List<Handler<?, ?>> handlers() {
-        return List.of(new DescribeMemoryHandler(health));
+        return List.of(Handler.of(
+                DescribeMemoryRequest.class,
+                Access.cluster(Operation.DESCRIBE),
+                (context, request) -> CompletableFuture.completedFuture(describe(context.permissions()))));
+    }
+
+    private DescribeMemoryResponse describe(Permissions permissions) {
+        return DescribeMemoryResponse.builder()
+                .problems(health.problems(id -> permissions.has(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)))
+                .build();
     }
 
     @Override

@@ -1,8 +1,6 @@
 package io.flotilla.broker.features.objectstore;
 
-import io.flotilla.broker.api.tier.CheckRestoreHandler;
 import io.flotilla.broker.api.tier.DescribeRemoteHandler;
-import io.flotilla.broker.api.tier.DescribeSavedTopicHandler;
 import io.flotilla.broker.api.tier.FinishRestoreHandler;
 import io.flotilla.broker.api.tier.ListSavedTopicsHandler;
 import io.flotilla.broker.api.tier.RescueTopicHandler;
@@ -12,6 +10,7 @@ import io.flotilla.broker.api.tier.RestoreTopicHandler;
 import io.flotilla.broker.api.tier.VerifyRemoteHandler;
 import io.flotilla.broker.clusterbackup.BackupContext;
 import io.flotilla.broker.clusterbackup.GroupOffsets;
+import io.flotilla.broker.clusterbackup.RestoreCheck;
 import io.flotilla.broker.clusterbackup.StateBackups;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.AuthorizerConfig;
@@ -20,11 +19,16 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.SavedTopicSummary;
+import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.tier.TierServices;
 import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.wire.message.CheckRestoreRequest;
+import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -78,8 +82,20 @@ public final class RestoreComponent implements Component {
     public List<Handler<?, ?>> handlers() {
         return List.of(
                 new ListSavedTopicsHandler(store, parts.metadata()),
-                new DescribeSavedTopicHandler(store, parts.environment().clock()),
-                new CheckRestoreHandler(store, offsets, parts.metadata(), parts.authorizer() != null),
+                Handler.of(
+                        DescribeSavedTopicRequest.class,
+                        Access.cluster(Operation.ALTER),
+                        (context, request) -> SavedTopicSummary.read(
+                                store,
+                                request.clusterId(),
+                                request.topicId(),
+                                parts.environment().clock().millis())),
+                Handler.of(
+                        CheckRestoreRequest.class,
+                        Access.cluster(Operation.ALTER),
+                        (context, request) -> store.run(objects -> new RestoreCheck(
+                                        request, parts.metadata().image(), parts.authorizer() != null)
+                                .run(objects, offsets))),
                 new FinishRestoreHandler(controller),
                 new RestoreTopicHandler(
                         store,

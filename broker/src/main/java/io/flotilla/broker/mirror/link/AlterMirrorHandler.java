@@ -15,7 +15,6 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -34,21 +33,6 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
     public AlterMirrorHandler(LinkServices services, Links links) {
         this.links = links;
         this.services = services;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_MIRROR;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
-    }
-
-    @Override
-    public boolean onController() {
-        return true;
     }
 
     /** The metadata leader may be an older broker, which does not know the request. */
@@ -165,14 +149,5 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
                 .thenApply(Set::copyOf)
                 .thenCompose(selected -> services.run(
                         controller -> controller.mirrorLinks().apply(action, request, selected::contains)));
-    }
-
-    @Override
-    public AlterMirrorResponse error(
-            RequestContext context, AlterMirrorRequest request, ErrorCode error, String message) {
-        return AlterMirrorResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

@@ -15,7 +15,6 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.log.mirror.MirrorMark;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DigestMirrorRequest;
 import io.flotilla.wire.message.DigestMirrorResponse;
@@ -37,16 +36,6 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
         this.metadata = metadata;
         this.replicas = replicas;
         this.digests = digests;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DIGEST_MIRROR;
-    }
-
-    @Override
-    public boolean forCommands() {
-        return true;
     }
 
     @Override
@@ -117,14 +106,5 @@ public final class DigestMirrorHandler implements Handler<DigestMirrorRequest, D
             return Math.min(promoted.offset(), replica.highWatermark());
         }
         return replica.highWatermark();
-    }
-
-    @Override
-    public DigestMirrorResponse error(
-            RequestContext context, DigestMirrorRequest request, ErrorCode error, String message) {
-        return DigestMirrorResponse.builder()
-                .errorCode(error.code())
-                .errorMessage(message)
-                .build();
     }
 }

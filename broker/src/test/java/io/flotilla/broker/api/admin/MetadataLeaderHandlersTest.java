@@ -233,16 +233,8 @@ class MetadataLeaderHandlersTest {
                                 new AlterPartitionReassignmentsResponse.Partition(2, timedOut, "late"))));
     }
 
-    @Test
-    void privateApisAreNotAdvertised() {
-        assertThat(new RegisterBrokerHandler(cluster.leader).advertised()).isFalse();
-        assertThat(new ProducerIdBlockHandler(cluster.leader).advertised()).isFalse();
-        assertThat(new CreateTopicsHandler(cluster.leader, cluster.elected, TestQuotas.NONE).advertised())
-                .isTrue();
-    }
-
     private <Q extends ApiMessage, R extends ApiMessage> void check(Handler<Q, R> handler, Q request) {
-        assertThat(handler.onController()).isTrue();
+        assertThat(handler.api().onController()).isTrue();
         for (int version = handler.api().lowestVersion();
                 version <= handler.api().highestVersion();
                 version++) {
