@@ -121,17 +121,16 @@ final class SourceFetch {
         if (unverified.isEmpty()) {
             return copy();
         }
-        return source.call(MetadataResponse.class, SourceRequests.metadata(unverified))
-                .thenCompose(metadata -> {
-                    Map<String, MetadataResponse.Topic> topics = SourceRequests.topicsOf(metadata);
-                    for (MirrorPartition partition : unverified) {
-                        if (fetcher.wants(partition) && !partition.checkIdentity(topics.get(partition.topicName()))) {
-                            positions.remove(partition);
-                            link.refreshSoon();
-                        }
-                    }
-                    return copy();
-                });
+        return source.call(SourceRequests.metadata(unverified)).thenCompose(metadata -> {
+            Map<String, MetadataResponse.Topic> topics = SourceRequests.topicsOf(metadata);
+            for (MirrorPartition partition : unverified) {
+                if (fetcher.wants(partition) && !partition.checkIdentity(topics.get(partition.topicName()))) {
+                    positions.remove(partition);
+                    link.refreshSoon();
+                }
+            }
+            return copy();
+        });
     }
 
     private boolean changesLog(Answer answer) {

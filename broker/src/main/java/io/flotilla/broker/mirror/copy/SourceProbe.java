@@ -54,17 +54,17 @@ final class SourceProbe {
      */
     CompletableFuture<Boolean> run(SourceConnection source, Predicate<MirrorPartition> wanted) {
         return readPromotions(source)
-                .thenCompose(nothing -> source.call(ListOffsetsResponse.class, startsRequest()))
+                .thenCompose(nothing -> source.call(startsRequest()))
                 .thenCompose(response -> {
                     response.topics().forEach(topic -> topic.partitions()
                             .forEach(start ->
                                     starts.put(new PartitionKey(topic.name(), start.partitionIndex()), start)));
-                    return source.call(OffsetForLeaderEpochResponse.class, endsRequest());
+                    return source.call(endsRequest());
                 })
                 .thenCompose(response -> {
                     response.topics().forEach(topic -> topic.partitions()
                             .forEach(end -> ends.put(new PartitionKey(topic.topic(), end.partition()), end)));
-                    return source.call(MetadataResponse.class, SourceRequests.metadata(asked.keySet()));
+                    return source.call(SourceRequests.metadata(asked.keySet()));
                 })
                 .thenApply(metadata -> judge(SourceRequests.topicsOf(metadata), wanted));
     }
@@ -74,20 +74,13 @@ final class SourceProbe {
         if (asked.keySet().stream().noneMatch(partition -> partition.copy().isAdopting())) {
             return CompletableFuture.completedFuture(null);
         }
-        return source.call(
-                        DescribeMirrorsResponse.class,
-                        DescribeMirrorsRequest.builder().build())
-                .thenAccept(response -> {
-                    if (response.errorCode() != ErrorCode.NONE.code()) {
-                        throw SourceException.ofCode(
-                                response.errorCode(), "describe mirrors", "DESCRIBE on the cluster");
-                    }
-                    response.links().stream()
-                            .flatMap(link -> link.topics().stream())
-                            .forEach(topic -> topic.partitions()
-                                    .forEach(each ->
-                                            promotions.put(new PartitionKey(topic.name(), each.partition()), each)));
-                });
+        return source.call(DescribeMirrorsRequest.builder().build()).thenAccept(response -> {
+            if (response.errorCode() != ErrorCode.NONE.code()) {
+                throw SourceException.ofCode(response.errorCode(), "describe mirrors", "DESCRIBE on the cluster");
+            }
+            response.links().stream().flatMap(link -> link.topics().stream()).forEach(topic -> topic.partitions()
+                    .forEach(each -> promotions.put(new PartitionKey(topic.name(), each.partition()), each)));
+        });
     }
 
     /** An equal end is not enough: a forced recovery here may have replaced records that the source had copied. */

@@ -67,8 +67,7 @@ final class Adoption {
                 .mapToObj(partition -> new MeasureLagRequest.Position(local.id(), partition, 0, false, ""))
                 .toList());
         return Futures.gather(
-                        services.view().aliveBrokers(services.image()),
-                        broker -> services.ask(broker.id(), MeasureLagResponse.class, request))
+                        services.view().aliveBrokers(services.image()), broker -> services.ask(broker.id(), request))
                 .thenApply(responses -> IntStream.range(0, local.partitions())
                         .mapToObj(partition -> compare(
                                 partition,

@@ -22,7 +22,6 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.DescribeConfigsRequest;
-import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
@@ -232,17 +231,16 @@ final class Inspection {
                     .resources(List.of(new DescribeConfigsRequest.Resource(
                             ConfigResource.BROKER, String.valueOf(broker.id()), List.of(bootstrapKey()))))
                     .build();
-            return services.ask(broker.id(), DescribeConfigsResponse.class, question)
-                    .thenAccept(response -> {
-                        if (response.stream()
-                                .flatMap(answer -> answer.results().stream())
-                                .anyMatch(answer -> answer.errorCode() == ErrorCode.NONE.code()
-                                        && answer.configs().isEmpty())) {
-                            warn(
-                                    "Broker " + broker.id() + " lacks " + bootstrapKey()
-                                            + " and cannot copy the partitions that it leads; add the link's properties and restart it");
-                        }
-                    });
+            return services.ask(broker.id(), question).thenAccept(response -> {
+                if (response.stream()
+                        .flatMap(answer -> answer.results().stream())
+                        .anyMatch(answer -> answer.errorCode() == ErrorCode.NONE.code()
+                                && answer.configs().isEmpty())) {
+                    warn(
+                            "Broker " + broker.id() + " lacks " + bootstrapKey()
+                                    + " and cannot copy the partitions that it leads; add the link's properties and restart it");
+                }
+            });
         });
     }
 

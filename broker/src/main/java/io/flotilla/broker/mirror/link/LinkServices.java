@@ -17,6 +17,7 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -48,9 +49,12 @@ public record LinkServices(
     }
 
     /** Asks a broker of this cluster; empty if it does not answer. */
-    <R extends ApiMessage> CompletableFuture<Optional<R>> ask(int brokerId, Class<R> type, ApiMessage request) {
+    <R extends ApiMessage> CompletableFuture<Optional<R>> ask(int brokerId, ApiRequest<R> request) {
         return brokers.<R>call(brokerId, ApiKey.of(request.apiKey()).orElseThrow(), request)
-                .handleAsync((response, failure) -> Optional.ofNullable(type.cast(response)), loop);
+                .handleAsync(
+                        (response, failure) ->
+                                Optional.ofNullable(request.responseType().cast(response)),
+                        loop);
     }
 
     /** Returns the names that match as a whole. Fails with {@link ApiException} if the expression is malformed or too large. */

@@ -5,7 +5,6 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest.Group;
-import io.flotilla.wire.message.CopyGroupOffsetsResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -61,7 +60,7 @@ final class LocalGroups {
 
     private static CompletableFuture<Void> send(
             LinkServices services, long round, int coordinator, List<Group> groups, List<Answer> answers) {
-        return services.ask(coordinator, CopyGroupOffsetsResponse.class, new CopyGroupOffsetsRequest(round, groups))
+        return services.ask(coordinator, new CopyGroupOffsetsRequest(round, groups))
                 .thenAccept(response -> {
                     for (int i = 0; i < groups.size(); i++) {
                         Group group = groups.get(i);

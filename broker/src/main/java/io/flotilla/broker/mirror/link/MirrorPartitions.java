@@ -46,8 +46,7 @@ final class MirrorPartitions {
         };
         return Futures.gather(
                         services.view().aliveBrokers(image),
-                        broker -> services.ask(
-                                broker.id(), DescribeMirrorsResponse.class, new DescribeMirrorsRequest(link)))
+                        broker -> services.ask(broker.id(), new DescribeMirrorsRequest(link)))
                 .thenApply(responses -> new MirrorPartitions(
                         responses.stream().flatMap(Optional::stream).toList(), current));
     }

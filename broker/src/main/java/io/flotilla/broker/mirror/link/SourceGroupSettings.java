@@ -93,7 +93,7 @@ final class SourceGroupSettings {
                         .map(id -> new DescribeConfigsRequest.Resource(ConfigResource.GROUP, id, null))
                         .toList())
                 .build();
-        return source.any(broker -> broker.call(DescribeConfigsResponse.class, request))
+        return source.any(broker -> broker.call(request))
                 .thenAccept(response -> response.results().forEach(this::take));
     }
 

@@ -60,7 +60,6 @@ final class SourceGroups {
                             SourceException.Kind.UNAVAILABLE, "Some of the source's groups have no coordinator"));
         }
         return Futures.gather(source.cluster().brokers(), broker -> broker.call(
-                                ListGroupsResponse.class,
                                 ListGroupsRequest.builder().build())
                         .thenCompose(listed -> services.matching(link, pattern, groups.withOffsets(listed)))
                         .thenCompose(ids -> groups.fetch(broker, new ArrayDeque<>(ids)))

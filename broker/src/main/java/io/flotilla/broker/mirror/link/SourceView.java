@@ -12,11 +12,9 @@ import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.mirror.source.SourceConnection;
 import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.DescribeAclsResponse;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
-import io.flotilla.wire.message.DescribeMirrorsResponse;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.Message;
@@ -133,7 +131,7 @@ final class SourceView {
                                     .map(name -> new DescribeConfigsRequest.Resource(ConfigResource.TOPIC, name, null))
                                     .toList())
                             .build();
-                    return source.any(broker -> broker.call(DescribeConfigsResponse.class, request))
+                    return source.any(broker -> broker.call(request))
                             .thenAccept(response -> response.results().forEach(take));
                 })
                 .thenApply(nothing -> settings);
@@ -141,24 +139,22 @@ final class SourceView {
 
     /** Reads all ACLs, and judges them for a cluster that does or does not enforce those for groups. */
     CompletableFuture<MirroredAcls> acls(boolean groupsCount) {
-        return source.any(broker -> broker.call(DescribeAclsResponse.class, MirroredAcls.request()))
-                .thenApply(response -> {
-                    if (response.errorCode() == ErrorCode.SECURITY_DISABLED.code()) {
-                        throw new SourceException(
-                                SourceException.Kind.UNSUPPORTED,
-                                "The source has no authorizer, and so no ACLs; copy without them");
-                    }
-                    if (response.errorCode() != ErrorCode.NONE.code()) {
-                        throw SourceException.ofCode(response.errorCode(), "read the ACLs", "DESCRIBE on the cluster");
-                    }
-                    return MirroredAcls.of(response.resources(), groupsCount);
-                });
+        return source.any(broker -> broker.call(MirroredAcls.request())).thenApply(response -> {
+            if (response.errorCode() == ErrorCode.SECURITY_DISABLED.code()) {
+                throw new SourceException(
+                        SourceException.Kind.UNSUPPORTED,
+                        "The source has no authorizer, and so no ACLs; copy without them");
+            }
+            if (response.errorCode() != ErrorCode.NONE.code()) {
+                throw SourceException.ofCode(response.errorCode(), "read the ACLs", "DESCRIBE on the cluster");
+            }
+            return MirroredAcls.of(response.resources(), groupsCount);
+        });
     }
 
     /** Asks a Flotilla source which of its topics are or were mirrors. Kafka, and brokers that do not answer, report none. */
     CompletableFuture<MirrorPartitions> mirrors() {
-        return Futures.gather(source.brokers(), broker -> broker.call(
-                                DescribeMirrorsResponse.class, new DescribeMirrorsRequest(null))
+        return Futures.gather(source.brokers(), broker -> broker.call(new DescribeMirrorsRequest(null))
                         .handle((response, failure) -> Optional.ofNullable(response)))
                 .thenApply(responses -> new MirrorPartitions(
                         responses.stream().flatMap(Optional::stream).toList(), topic -> true));
@@ -202,7 +198,7 @@ final class SourceView {
                         .map(topic -> new ListOffsetsRequest.Topic(topic.getKey(), topic.getValue()))
                         .toList())
                 .build();
-        return leader.call(ListOffsetsResponse.class, request)
+        return leader.call(request)
                 .exceptionally(failure -> ListOffsetsResponse.builder().build())
                 .thenAccept(response -> response.topics()
                         .forEach(topic -> topic.partitions().forEach(partition -> {

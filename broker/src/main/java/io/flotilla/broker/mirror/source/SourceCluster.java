@@ -68,8 +68,7 @@ public final class SourceCluster {
      */
     public CompletableFuture<MetadataResponse> metadata(@Nullable Collection<String> topics) {
         MetadataRequest request = metadataRequest(topics);
-        return any(connection -> connection.call(MetadataResponse.class, request))
-                .thenApply(this::learn);
+        return any(connection -> connection.call(request)).thenApply(this::learn);
     }
 
     /** Runs a request on whichever broker answers it, trying several. */

@@ -8,6 +8,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import java.util.ArrayDeque;
@@ -73,9 +74,9 @@ public final class SourceConnection {
     }
 
     /** Sends a request other than Fetch in the newest version that both sides have. */
-    public <R extends ApiMessage> CompletableFuture<R> call(Class<R> type, ApiMessage request) {
+    public <R extends ApiMessage> CompletableFuture<R> call(ApiRequest<R> request) {
         ApiKey api = ApiKey.of(request.apiKey()).orElseThrow();
-        return call(type, api, api.highestVersion(), version -> request);
+        return call(request.responseType(), api, api.highestVersion(), version -> request);
     }
 
     /**

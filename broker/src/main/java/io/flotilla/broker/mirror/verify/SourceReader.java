@@ -108,7 +108,7 @@ final class SourceReader {
                         List.of(new ListOffsetsRequest.Partition(request.partition(), -1, timestamp)))))
                 .timeoutMs(TIMEOUT_MS)
                 .build();
-        return leader.call(ListOffsetsResponse.class, question).thenApply(response -> {
+        return leader.call(question).thenApply(response -> {
             ListOffsetsResponse.Partition answer =
                     response.topics().get(0).partitions().get(0);
             check(answer.errorCode());
