@@ -17,7 +17,6 @@ import io.flotilla.wire.message.CreateAclsRequest.Creation;
 import io.flotilla.wire.message.DeleteAclsRequest.Filter;
 import io.flotilla.wire.message.DescribeClientQuotasResponse;
 import io.flotilla.wire.message.DescribeClusterRequest;
-import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.MetadataRequest;
@@ -94,8 +93,7 @@ final class LiveCluster {
                             .toList())
                     .build();
             client.retry(() -> {
-                for (var result :
-                        client.call(request, DescribeConfigsResponse.class).results()) {
+                for (var result : client.call(request).results()) {
                     if (result.errorCode() != ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
                         ClientException.check(
                                 result.errorCode(),
@@ -203,10 +201,7 @@ final class LiveCluster {
         DescribeClusterRequest request = DescribeClusterRequest.builder()
                 .includeClusterAuthorizedOperations(true)
                 .build();
-        return has(
-                client.retrying(() -> client.call(request, DescribeClusterResponse.class))
-                        .clusterAuthorizedOperations(),
-                operation);
+        return has(client.retrying(() -> client.call(request)).clusterAuthorizedOperations(), operation);
     }
 
     boolean mayOnTopic(Operation operation, String topic) {
@@ -215,12 +210,7 @@ final class LiveCluster {
                 .allowAutoTopicCreation(false)
                 .includeTopicAuthorizedOperations(true)
                 .build();
-        return has(
-                client.retrying(() -> client.call(request, MetadataResponse.class))
-                        .topics()
-                        .get(0)
-                        .topicAuthorizedOperations(),
-                operation);
+        return has(client.retrying(() -> client.call(request)).topics().get(0).topicAuthorizedOperations(), operation);
     }
 
     private static boolean has(int operations, Operation operation) {

@@ -12,7 +12,6 @@ import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.CreatePartitionsRequest;
-import io.flotilla.wire.message.CreatePartitionsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -139,9 +138,7 @@ final class TopicDifference {
         CreatePartitionsRequest request = new CreatePartitionsRequest(
                 List.of(new CreatePartitionsRequest.Topic(topic, total, null)), client.timeoutMs(), validateOnly);
         client.retry(() -> {
-            var result = client.call(request, CreatePartitionsResponse.class)
-                    .results()
-                    .get(0);
+            var result = client.call(request).results().get(0);
             client.check(
                     result.errorCode(),
                     "adding partitions to topic " + topic,

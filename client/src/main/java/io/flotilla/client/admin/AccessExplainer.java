@@ -5,7 +5,6 @@ import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ApiVersionsRequest;
-import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.ExplainAccessRequest;
 import io.flotilla.wire.message.ExplainAccessResponse;
 import java.util.Optional;
@@ -33,7 +32,7 @@ public final class AccessExplainer {
     public ExplainAccessResponse explain(ExplainAccessRequest request) {
         return client.retrying(() -> {
             requireSupport();
-            ExplainAccessResponse response = client.call(request, ExplainAccessResponse.class);
+            ExplainAccessResponse response = client.call(request);
             client.check(
                     response.errorCode(), "explaining ACLs", response.errorMessage(), Operation.DESCRIBE.onCluster());
             return response;
@@ -71,7 +70,7 @@ public final class AccessExplainer {
                 .clientSoftwareName("flotilla")
                 .clientSoftwareVersion("1")
                 .build();
-        if (client.call(request, ApiVersionsResponse.class).supportedFeatures().stream()
+        if (client.call(request).supportedFeatures().stream()
                 .noneMatch(feature -> feature.name().equals("flotilla.version")
                         && FormatGate.EXPLAIN_ACCESS.isOpenAt(feature.maxVersion()))) {
             throw ClientException.fatal("this broker cannot explain access: that needs a Flotilla newer than 0.3.0");

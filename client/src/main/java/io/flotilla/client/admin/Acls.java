@@ -27,7 +27,7 @@ public final class Acls {
     /** Creates ACLs; one that exists already is no error. */
     public void create(List<Creation> acls) {
         client.retrying(() -> {
-            CreateAclsResponse response = client.call(new CreateAclsRequest(acls), CreateAclsResponse.class);
+            CreateAclsResponse response = client.call(new CreateAclsRequest(acls));
             response.results()
                     .forEach(each -> client.check(
                             each.errorCode(), "creating ACLs", each.errorMessage(), Operation.ALTER.onCluster()));
@@ -46,7 +46,7 @@ public final class Acls {
                 filter.operation(),
                 filter.permissionType());
         return client.retrying(() -> {
-            DescribeAclsResponse response = client.call(request, DescribeAclsResponse.class);
+            DescribeAclsResponse response = client.call(request);
             client.check(response.errorCode(), "listing ACLs", response.errorMessage(), Operation.DESCRIBE.onCluster());
             return response.resources().stream()
                     .flatMap(resource -> resource.acls().stream()
@@ -66,7 +66,7 @@ public final class Acls {
     public List<Creation> delete(List<Filter> filters) {
         return client.retrying(() -> {
             List<Creation> deleted = new ArrayList<>();
-            DeleteAclsResponse response = client.call(new DeleteAclsRequest(filters), DeleteAclsResponse.class);
+            DeleteAclsResponse response = client.call(new DeleteAclsRequest(filters));
             for (DeleteAclsResponse.FilterResult result : response.filterResults()) {
                 client.check(result.errorCode(), "deleting ACLs", result.errorMessage(), Operation.ALTER.onCluster());
                 for (DeleteAclsResponse.MatchingAcl acl : result.matchingAcls()) {

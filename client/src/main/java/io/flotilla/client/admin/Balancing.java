@@ -79,7 +79,7 @@ public final class Balancing {
 
     public Status status() {
         return client.retrying(
-                () -> status(client.call(DescribeBalanceRequest.builder().build(), DescribeBalanceResponse.class)));
+                () -> status(client.call(DescribeBalanceRequest.builder().build())));
     }
 
     Status status(DescribeBalanceResponse response) {
@@ -147,7 +147,7 @@ public final class Balancing {
     private BrokerState setState(int id, BrokerState state, byte expected, boolean validateOnly, String doing) {
         SetBrokerStateRequest request = new SetBrokerStateRequest(id, state.code(), expected, validateOnly);
         return client.retrying(() -> {
-            SetBrokerStateResponse response = client.call(request, SetBrokerStateResponse.class);
+            SetBrokerStateResponse response = client.call(request);
             if (response.errorCode() == ErrorCode.BROKER_ID_NOT_REGISTERED.code()) {
                 List<Integer> ids = status().brokers().stream().map(Broker::id).toList();
                 ClientException.check(response.errorCode(), doing, "there is no such broker; the brokers are " + ids);
@@ -166,7 +166,7 @@ public final class Balancing {
         RebalanceRequest request =
                 RebalanceRequest.builder().dryRun(dryRun).unpin(unpin).build();
         return client.retrying(() -> {
-            RebalanceResponse response = client.call(request, RebalanceResponse.class);
+            RebalanceResponse response = client.call(request);
             client.check(
                     response.errorCode(), "planning a rebalance", response.errorMessage(), Operation.ALTER.onCluster());
             return response;

@@ -16,7 +16,7 @@ public record BlockedQueue(String group, TopicPartition partition, String cause)
         var request = ListBlockedQueuesRequest.builder().build();
         return client
                 .brokers()
-                .askAll(probe -> in(probe.ask(request, ListBlockedQueuesResponse.class)))
+                .askAll(probe -> in(probe.ask(request)))
                 .orWarn("the list of blocked queues")
                 .values()
                 .stream()

@@ -75,9 +75,7 @@ public final class BrokerConfigs {
     /** Asks every broker that is up for its properties, once. */
     public BrokerSurvey<List<Setting>> describeAll() {
         return client.brokers()
-                .askAll(probe -> settings(
-                        probe.id(),
-                        probe.askPatiently(request(BROKER_RESOURCE, probe.id()), DescribeConfigsResponse.class)));
+                .askAll(probe -> settings(probe.id(), probe.askPatiently(request(BROKER_RESOURCE, probe.id()))));
     }
 
     /** Returns the effective level of each logger of a broker that is up, by name. */
@@ -98,10 +96,8 @@ public final class BrokerConfigs {
                         LOGGER_RESOURCE, Integer.toString(broker), List.of(change))),
                 false);
         client.retry(() -> {
-            IncrementalAlterConfigsResponse.Resource result = client.call(
-                            broker, request, IncrementalAlterConfigsResponse.class)
-                    .responses()
-                    .get(0);
+            IncrementalAlterConfigsResponse.Resource result =
+                    client.call(broker, request).responses().get(0);
             client.check(
                     result.errorCode(),
                     "setting a log level of broker " + broker,
@@ -119,8 +115,7 @@ public final class BrokerConfigs {
 
     private List<Setting> describe(byte type, int broker) {
         requireUp(broker);
-        return client.retrying(
-                () -> settings(broker, client.call(broker, request(type, broker), DescribeConfigsResponse.class)));
+        return client.retrying(() -> settings(broker, client.call(broker, request(type, broker))));
     }
 
     private static DescribeConfigsRequest request(byte type, int broker) {

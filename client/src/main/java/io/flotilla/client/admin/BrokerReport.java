@@ -9,6 +9,7 @@ import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
@@ -24,9 +25,7 @@ import io.flotilla.wire.message.DescribeRemoteResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeTablesRequest;
-import io.flotilla.wire.message.DescribeTablesResponse;
 import io.flotilla.wire.message.ListBlockedQueuesRequest;
-import io.flotilla.wire.message.ListBlockedQueuesResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,38 +55,36 @@ final class BrokerReport {
         this.probe = probe;
         replicas = ReplicaReports.describe(client, probe, new DescribeReplicasRequest(null, brief));
         Optional<DescribeBrokerStatusResponse> reported = probe.supportsFormat(FormatGate.BROKER_STATUS.since())
-                ? ask(DescribeBrokerStatusRequest.builder().build(), DescribeBrokerStatusResponse.class)
+                ? ask(DescribeBrokerStatusRequest.builder().build())
                 : Optional.empty();
         status = reported.filter(response -> response.errorCode() == ErrorCode.NONE.code())
                 .orElse(DescribeBrokerStatusResponse.builder()
                         .links(Reachability.linksOf(replicas))
                         .build());
-        disks = ask(new DescribeLogDirsRequest(List.of(), true), DescribeLogDirsResponse.class)
+        disks = ask(new DescribeLogDirsRequest(List.of(), true))
                 .map(dirs -> disks(client, dirs))
                 .orElse(List.of());
-        blockedQueues = ask(ListBlockedQueuesRequest.builder().build(), ListBlockedQueuesResponse.class)
+        blockedQueues = ask(ListBlockedQueuesRequest.builder().build())
                 .map(BlockedQueue::in)
                 .orElse(List.of());
-        memoryProblems = ask(DescribeMemoryRequest.builder().build(), DescribeMemoryResponse.class)
+        memoryProblems = ask(DescribeMemoryRequest.builder().build())
                 .map(DescribeMemoryResponse::problems)
                 .orElse(List.of());
-        mirrors = ask(new DescribeMirrorsRequest(null), DescribeMirrorsResponse.class)
+        mirrors = ask(new DescribeMirrorsRequest(null))
                 .map(DescribeMirrorsResponse::links)
                 .orElse(List.of());
-        storeProblem = ask(new DescribeRemoteRequest(List.of()), DescribeRemoteResponse.class)
+        storeProblem = ask(new DescribeRemoteRequest(List.of()))
                 .map(DescribeRemoteResponse::problem)
                 .orElse(null);
-        backupAlerts = ask(DescribeBackupRequest.builder().onlyAlerts(true).build(), DescribeBackupResponse.class)
+        backupAlerts = ask(DescribeBackupRequest.builder().onlyAlerts(true).build())
                 .map(DescribeBackupResponse::alerts)
                 .orElse(List.of());
-        tables = ask(new DescribeTablesRequest(""), DescribeTablesResponse.class)
-                .map(IcebergTable::in)
-                .orElse(List.of());
+        tables = ask(new DescribeTablesRequest("")).map(IcebergTable::in).orElse(List.of());
     }
 
-    private <R extends ApiMessage> Optional<R> ask(ApiMessage request, Class<R> responseType) {
+    private <R extends ApiMessage> Optional<R> ask(ApiRequest<R> request) {
         try {
-            return unread.isEmpty() ? probe.askIfSupported(request, responseType) : Optional.empty();
+            return unread.isEmpty() ? probe.askIfSupported(request) : Optional.empty();
         } catch (ClientException e) {
             unread.add("all of broker " + probe.id() + ": " + e.getMessage());
             return Optional.empty();

@@ -11,8 +11,8 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
 import io.flotilla.wire.message.DescribeBalanceRequest;
-import io.flotilla.wire.message.DescribeBalanceResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.Link;
 import io.flotilla.wire.message.DescribeClusterRequest;
@@ -76,9 +76,9 @@ public final class ClusterInspector {
     }
 
     private ClusterState read() {
-        survey(client.call(ALL_BROKERS, DescribeClusterResponse.class));
+        survey(client.call(ALL_BROKERS));
         // A bootstrap broker that is cut off may have missed brokers that joined, moved or left.
-        DescribeClusterResponse cluster = askNewest(ALL_BROKERS, DescribeClusterResponse.class);
+        DescribeClusterResponse cluster = askNewest(ALL_BROKERS);
         survey(cluster);
         SortedMap<Integer, List<Link>> reported = new TreeMap<>();
         answers.forEach((id, report) -> reported.put(id, report.status.links()));
@@ -143,20 +143,20 @@ public final class ClusterInspector {
     }
 
     /** Asks the broker with the newest metadata, or else the bootstrap broker. */
-    private <R extends ApiMessage> R askNewest(ApiMessage request, Class<R> responseType) {
+    private <R extends ApiMessage> R askNewest(ApiRequest<R> request) {
         List<DescribeClusterResponse.Broker> newest = answers.values().stream()
                 .map(report -> report.replicas)
                 .max(Comparator.comparingLong(DescribeReplicasResponse::metadataOffset))
                 .map(report -> registered.get(report.brokerId()))
                 .stream()
                 .toList();
-        return BrokerSurvey.of(client, newest, probe -> probe.ask(request, responseType)).answers().values().stream()
+        return BrokerSurvey.of(client, newest, probe -> probe.ask(request)).answers().values().stream()
                 .findFirst()
-                .orElseGet(() -> client.call(request, responseType));
+                .orElseGet(() -> client.call(request));
     }
 
     private List<MetadataResponse.Topic> topics() {
-        MetadataResponse newest = askNewest(ALL_TOPICS, MetadataResponse.class);
+        MetadataResponse newest = askNewest(ALL_TOPICS);
         // The client explains a response without brokers.
         return (newest.brokers().isEmpty() ? client.metadata(null, false) : newest).topics();
     }
@@ -167,7 +167,7 @@ public final class ClusterInspector {
                 registered.values().stream()
                         .filter(broker -> answers.containsKey(broker.brokerId()))
                         .toList(),
-                probe -> probe.ask(ALL_TOPICS, MetadataResponse.class));
+                probe -> probe.ask(ALL_TOPICS));
         survey.failures()
                 .forEach((id, failure) ->
                         unread.add("which partitions broker " + id + " leads: " + failure.getMessage()));
@@ -300,8 +300,7 @@ public final class ClusterInspector {
                         .toList())
                 .build();
         try {
-            for (DescribeConfigsResponse.Resource topic :
-                    askNewest(request, DescribeConfigsResponse.class).results()) {
+            for (DescribeConfigsResponse.Resource topic : askNewest(request).results()) {
                 if (topic.errorCode() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                     client.check(
                             topic.errorCode(),
@@ -322,7 +321,7 @@ public final class ClusterInspector {
         var request = DescribeBalanceRequest.builder().build();
         BrokerSurvey<Balancing.Status> survey = BrokerSurvey.of(
                 client, List.of(Objects.requireNonNull(registered.get(leader.id()))), probe -> new Balancing(client)
-                        .status(probe.ask(request, DescribeBalanceResponse.class)));
+                        .status(probe.ask(request)));
         return survey.answers().values().stream().findFirst();
     }
 }

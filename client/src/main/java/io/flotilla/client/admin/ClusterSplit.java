@@ -47,8 +47,7 @@ public record ClusterSplit(Map<ClusterIdentity, SortedSet<Integer>> brokers) {
         if (in(reports).isEmpty()) {
             return List.of();
         }
-        ClusterIdentity own =
-                clusterOf(client.call(new DescribeReplicasRequest(List.of(), true), DescribeReplicasResponse.class));
+        ClusterIdentity own = clusterOf(client.call(new DescribeReplicasRequest(List.of(), true)));
         return reports.stream()
                 .filter(report -> own.conflictsWith(clusterOf(report)))
                 .toList();

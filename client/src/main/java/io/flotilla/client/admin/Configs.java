@@ -100,9 +100,8 @@ public final class Configs {
                 .resources(List.of(new DescribeConfigsRequest.Resource(type.code, name, null)))
                 .build();
         return client.retrying(() -> {
-            DescribeConfigsResponse.Resource result = client.call(request, DescribeConfigsResponse.class)
-                    .results()
-                    .get(0);
+            DescribeConfigsResponse.Resource result =
+                    client.call(request).results().get(0);
             client.check(
                     result.errorCode(),
                     "reading the configuration of " + type.word + " " + name,
@@ -126,7 +125,7 @@ public final class Configs {
                         .map(topic -> new DescribeConfigsRequest.Resource(Resource.TOPIC.code, topic, names))
                         .toList())
                 .build();
-        return client.retrying(() -> client.call(request, DescribeConfigsResponse.class)).results().stream()
+        return client.retrying(() -> client.call(request)).results().stream()
                 .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())
                 .collect(Collectors.toMap(
                         DescribeConfigsResponse.Resource::resourceName, topic -> topic.configs().stream()
@@ -148,10 +147,8 @@ public final class Configs {
         IncrementalAlterConfigsRequest request = new IncrementalAlterConfigsRequest(
                 List.of(new IncrementalAlterConfigsRequest.Resource(type.code, name, configs)), validateOnly);
         client.retry(() -> {
-            IncrementalAlterConfigsResponse.Resource result = client.call(
-                            request, IncrementalAlterConfigsResponse.class)
-                    .responses()
-                    .get(0);
+            IncrementalAlterConfigsResponse.Resource result =
+                    client.call(request).responses().get(0);
             client.check(
                     result.errorCode(),
                     ("configuring " + type.word + " " + name).strip(),

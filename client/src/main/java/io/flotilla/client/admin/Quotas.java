@@ -36,8 +36,7 @@ public final class Quotas {
                         part.entityType(), part.entityName() == null ? MATCH_DEFAULT : MATCH_NAME, part.entityName()))
                 .toList();
         return client.retrying(() -> {
-            DescribeClientQuotasResponse response = client.call(
-                    new DescribeClientQuotasRequest(components, exactly), DescribeClientQuotasResponse.class);
+            DescribeClientQuotasResponse response = client.call(new DescribeClientQuotasRequest(components, exactly));
             client.check(
                     response.errorCode(),
                     "listing quotas",
@@ -57,7 +56,7 @@ public final class Quotas {
         AlterClientQuotasRequest request = new AlterClientQuotasRequest(
                 List.of(new AlterClientQuotasRequest.Entry(entity, changes)), validateOnly);
         client.retrying(() -> {
-            AlterClientQuotasResponse response = client.call(request, AlterClientQuotasResponse.class);
+            AlterClientQuotasResponse response = client.call(request);
             response.entries()
                     .forEach(each -> client.check(
                             each.errorCode(),

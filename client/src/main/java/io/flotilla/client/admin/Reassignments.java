@@ -50,8 +50,7 @@ public final class Reassignments {
                 TopicPartition.nest(
                         partitions, TopicPartition::partition, ListPartitionReassignmentsRequest.Topic::new));
         return client.retrying(() -> {
-            ListPartitionReassignmentsResponse response =
-                    client.call(request, ListPartitionReassignmentsResponse.class);
+            ListPartitionReassignmentsResponse response = client.call(request);
             client.check(
                     response.errorCode(), "listing moves", response.errorMessage(), Operation.DESCRIBE.onCluster());
             List<Move> moves = new ArrayList<>();
@@ -82,8 +81,7 @@ public final class Reassignments {
                         AlterPartitionReassignmentsRequest.Topic::new))
                 .build();
         client.retry(() -> {
-            AlterPartitionReassignmentsResponse response =
-                    client.call(request, AlterPartitionReassignmentsResponse.class);
+            AlterPartitionReassignmentsResponse response = client.call(request);
             client.check(
                     response.errorCode(), doing + "replicas", response.errorMessage(), Operation.ALTER.onCluster());
             for (var topic : response.responses()) {

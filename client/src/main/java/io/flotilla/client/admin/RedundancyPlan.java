@@ -123,7 +123,7 @@ public record RedundancyPlan(
                 .voterId(broker)
                 .build();
         client.retry(() -> {
-            AddRaftVoterResponse response = client.call(request, AddRaftVoterResponse.class);
+            AddRaftVoterResponse response = client.call(request);
             if (response.errorCode() != ErrorCode.DUPLICATE_VOTER.code()) {
                 client.check(
                         response.errorCode(),

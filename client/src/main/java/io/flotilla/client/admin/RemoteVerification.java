@@ -82,7 +82,7 @@ public final class RemoteVerification {
                     .mapToInt(MetadataResponse.Partition::leaderId)
                     .findFirst()
                     .orElseThrow(() -> ClientException.fatal("topic " + topic + " was replaced meanwhile"));
-            VerifyRemoteResponse response = client.call(leader, request, VerifyRemoteResponse.class);
+            VerifyRemoteResponse response = client.call(leader, request);
             client.check(
                     response.errorCode(),
                     "verifying " + topic + "-" + request.partition(),

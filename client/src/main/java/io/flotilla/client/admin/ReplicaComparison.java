@@ -234,7 +234,7 @@ public final class ReplicaComparison implements AutoCloseable {
                 connection = open(broker);
                 connections.put(broker, connection);
             }
-            return connection.call(request, RangeChecksumResponse.class, TIMEOUT_MS);
+            return connection.call(request, TIMEOUT_MS);
         } catch (ClientException e) {
             BrokerConnection broken = connections.remove(broker);
             if (broken != null) {

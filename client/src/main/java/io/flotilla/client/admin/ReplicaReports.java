@@ -115,7 +115,7 @@ public final class ReplicaReports {
             throw ClientException.network("broker " + broker + " is not known");
         }
         try (BrokerConnection connection = client.open(address, client.timeoutMs())) {
-            ForceReplicaResponse response = connection.call(request, ForceReplicaResponse.class, client.timeoutMs());
+            ForceReplicaResponse response = connection.call(request, client.timeoutMs());
             client.check(
                     response.errorCode(),
                     "recovering %s-%d on broker %d".formatted(seen.topic(), seen.partition(), broker),
@@ -126,7 +126,7 @@ public final class ReplicaReports {
     }
 
     static DescribeReplicasResponse describe(KafkaClient client, BrokerProbe probe, DescribeReplicasRequest request) {
-        DescribeReplicasResponse response = probe.ask(request, DescribeReplicasResponse.class);
+        DescribeReplicasResponse response = probe.ask(request);
         client.check(
                 response.errorCode(),
                 "describing the replicas of broker " + probe.id(),

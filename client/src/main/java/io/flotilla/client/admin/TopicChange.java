@@ -111,9 +111,8 @@ public final class TopicChange {
                 client.timeoutMs(),
                 validateOnly);
         client.retry(() -> {
-            CreatePartitionsResponse.Topic result = client.call(request, CreatePartitionsResponse.class)
-                    .results()
-                    .get(0);
+            CreatePartitionsResponse.Topic result =
+                    client.call(request).results().get(0);
             client.check(
                     result.errorCode(),
                     "adding partitions to topic " + topic,

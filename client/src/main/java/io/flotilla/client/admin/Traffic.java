@@ -73,8 +73,7 @@ public record Traffic(Map<Integer, DescribeTrafficResponse> brokers) {
     /** Like {@link #read(KafkaClient)}, and also counts each of these topics. */
     public static Traffic read(KafkaClient client, List<UUID> topicIds) {
         BrokerSurvey<DescribeTrafficResponse> survey = client.brokers().askAll(probe -> {
-            DescribeTrafficResponse response =
-                    probe.ask(new DescribeTrafficRequest(topicIds), DescribeTrafficResponse.class);
+            DescribeTrafficResponse response = probe.ask(new DescribeTrafficRequest(topicIds));
             client.check(
                     response.errorCode(),
                     "reading the traffic of broker " + probe.id(),

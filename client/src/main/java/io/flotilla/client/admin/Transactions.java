@@ -91,7 +91,7 @@ public final class Transactions {
 
     private static List<Listed> list(BrokerProbe probe, ListTransactionsRequest request) {
         int broker = probe.id();
-        ListTransactionsResponse response = probe.askPatiently(request, ListTransactionsResponse.class);
+        ListTransactionsResponse response = probe.askPatiently(request);
         ClientException.check(response.errorCode(), "listing the transactions of broker " + broker, null);
         return response.transactionStates().stream()
                 .map(one -> new Listed(one.transactionalId(), one.transactionState(), one.producerId(), broker))
@@ -107,11 +107,7 @@ public final class Transactions {
         return Partial.fromCoordinators(client, "__transaction_state", LIST, probe -> {
                     List<String> ids =
                             list(probe, request).stream().map(Listed::id).toList();
-                    return describe(
-                                    probe.id(),
-                                    ids,
-                                    asked -> probe.askPatiently(asked, DescribeTransactionsResponse.class))
-                            .stream()
+                    return describe(probe.id(), ids, asked -> probe.askPatiently(asked)).stream()
                             .filter(Transaction::isOpen)
                             .toList();
                 })
@@ -123,11 +119,7 @@ public final class Transactions {
         return client
                 .brokers()
                 .askTransactionCoordinator(
-                        id,
-                        coordinator -> describe(
-                                coordinator,
-                                List.of(id),
-                                asked -> client.call(coordinator, asked, DescribeTransactionsResponse.class)))
+                        id, coordinator -> describe(coordinator, List.of(id), asked -> client.call(coordinator, asked)))
                 .stream()
                 .findFirst();
     }
@@ -175,7 +167,7 @@ public final class Transactions {
                 .transactionTimeoutMs(transaction.timeoutMs())
                 .build();
         client.brokers().askTransactionCoordinator(transaction.id(), coordinator -> {
-            InitProducerIdResponse response = client.call(coordinator, request, InitProducerIdResponse.class);
+            InitProducerIdResponse response = client.call(coordinator, request);
             client.check(
                     response.errorCode(),
                     "fencing the producer of " + transaction.id(),
@@ -207,8 +199,7 @@ public final class Transactions {
                         .build()))
                 .build();
         return client.retrying(() -> {
-            DescribeProducersResponse.Partition found = client.call(
-                            leader(partition), request, DescribeProducersResponse.class)
+            DescribeProducersResponse.Partition found = client.call(leader(partition), request)
                     .topics()
                     .get(0)
                     .partitions()
@@ -245,7 +236,7 @@ public final class Transactions {
                         .build()))
                 .build();
         client.retrying(() -> {
-            WriteTxnMarkersResponse response = client.call(leader(partition), request, WriteTxnMarkersResponse.class);
+            WriteTxnMarkersResponse response = client.call(leader(partition), request);
             short code = response.markers()
                     .get(0)
                     .topics()

@@ -9,7 +9,6 @@ import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
-import io.flotilla.wire.message.DeleteRecordsResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -64,8 +63,7 @@ public final class Trim {
                                 Objects.requireNonNull(steps.get(partition)).newStart()),
                         DeleteRecordsRequest.Topic::new),
                 client.timeoutMs());
-        for (var topic :
-                client.call(leader, request, DeleteRecordsResponse.class).topics()) {
+        for (var topic : client.call(leader, request).topics()) {
             for (var partition : topic.partitions()) {
                 boolean forbidden = partition.errorCode() == ErrorCode.POLICY_VIOLATION.code();
                 client.check(

@@ -34,8 +34,8 @@ public final class Users {
     /** Returns the mechanisms of each user, by name. */
     public SortedMap<String, List<ScramMechanism>> list() {
         return client.retrying(() -> {
-            DescribeUserScramCredentialsResponse response = client.call(
-                    new DescribeUserScramCredentialsRequest(List.of()), DescribeUserScramCredentialsResponse.class);
+            DescribeUserScramCredentialsResponse response =
+                    client.call(new DescribeUserScramCredentialsRequest(List.of()));
             client.check(
                     response.errorCode(), "listing users", response.errorMessage(), Operation.DESCRIBE.onCluster());
             SortedMap<String, List<ScramMechanism>> users = new TreeMap<>();
@@ -123,7 +123,7 @@ public final class Users {
 
     private void alter(AlterUserScramCredentialsRequest request, String doing) {
         client.retrying(() -> {
-            AlterUserScramCredentialsResponse response = client.call(request, AlterUserScramCredentialsResponse.class);
+            AlterUserScramCredentialsResponse response = client.call(request);
             response.results()
                     .forEach(each ->
                             client.check(each.errorCode(), doing, each.errorMessage(), Operation.ALTER.onCluster()));

@@ -74,7 +74,7 @@ public final class BackupVerification {
 
     private VerifyBackupResponse call(VerifyBackupRequest request) {
         return client.retrying(() -> {
-            VerifyBackupResponse response = client.call(request, VerifyBackupResponse.class);
+            VerifyBackupResponse response = client.call(request);
             if (!isDeleted(response)) {
                 client.check(
                         response.errorCode(),

@@ -52,7 +52,7 @@ public record ClusterBackup(
     public static ClusterBackup read(KafkaClient client, boolean spotCheck) {
         var request = DescribeBackupRequest.builder().spotCheck(spotCheck).build();
         BrokerSurvey<DescribeBackupResponse> survey = client.brokers().askAll(probe -> {
-            DescribeBackupResponse answer = probe.ask(request, DescribeBackupResponse.class);
+            DescribeBackupResponse answer = probe.ask(request);
             client.check(answer.errorCode(), "describing the backup", null, Operation.DESCRIBE.onCluster());
             return answer;
         });

@@ -67,7 +67,7 @@ public final class ConnectedClients {
 
     private Found<Client> describe(DescribeClientsRequest request) {
         return askAll("the list of clients", probe -> {
-            DescribeClientsResponse response = probe.askPatiently(request, DescribeClientsResponse.class);
+            DescribeClientsResponse response = probe.askPatiently(request);
             List<Client> clients = response.clients().stream()
                     .map(each -> Client.of(probe.id(), each))
                     .toList();
@@ -80,7 +80,7 @@ public final class ConnectedClients {
         DescribeClientMetricsRequest request =
                 new DescribeClientMetricsRequest(clip(user), clip(clientId), clip(address));
         Found<Pushed> found = askAll("the client's metrics", probe -> {
-            DescribeClientMetricsResponse response = probe.askPatiently(request, DescribeClientMetricsResponse.class);
+            DescribeClientMetricsResponse response = probe.askPatiently(request);
             List<Pushed> instances = response.instances().stream()
                     .map(instance -> new Pushed(probe.id(), instance))
                     .toList();

@@ -37,8 +37,7 @@ public final class Subscriptions {
     /** In order. */
     public List<String> names() {
         return client.retrying(() -> {
-            ListConfigResourcesResponse response = client.call(
-                    new ListConfigResourcesRequest(List.of(CLIENT_METRICS)), ListConfigResourcesResponse.class);
+            ListConfigResourcesResponse response = client.call(new ListConfigResourcesRequest(List.of(CLIENT_METRICS)));
             client.check(response.errorCode(), "listing subscriptions", null, Operation.DESCRIBE_CONFIGS.onCluster());
             return response.configResources().stream()
                     .map(ListConfigResourcesResponse.Resource::resourceName)

@@ -34,7 +34,7 @@ final class IdempotentWriter extends Writer {
     void write(KafkaClient kafka) {
         if (identity.equals(ProducerIdentity.NONE)) {
             InitProducerIdResponse response = kafka.call(
-                    InitProducerIdRequest.builder().transactionalId(null).build(), InitProducerIdResponse.class);
+                    InitProducerIdRequest.builder().transactionalId(null).build());
             kafka.checkProducerId(response.errorCode(), ledger.partition().topic());
             identity = ProducerIdentity.of(response);
         }

@@ -20,7 +20,6 @@ import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.ResponseHeader;
 import io.flotilla.wire.message.SaslAuthenticateResponse;
 import io.flotilla.wire.message.SaslHandshakeRequest;
-import io.flotilla.wire.message.SaslHandshakeResponse;
 import io.flotilla.wire.message.UnwritableMessageException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -369,7 +368,7 @@ public final class BrokerConnection implements AutoCloseable {
             return List.of();
         }
         try (BrokerConnection probe = open(address, profile, CONNECT_TIMEOUT_MS)) {
-            return probe.call(new SaslHandshakeRequest("PLAIN"), SaslHandshakeResponse.class, CONNECT_TIMEOUT_MS)
+            return probe.call(new SaslHandshakeRequest("PLAIN"), CONNECT_TIMEOUT_MS)
                     .mechanisms();
         } catch (ClientException e) {
             return List.of();

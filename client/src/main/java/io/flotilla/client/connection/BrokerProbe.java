@@ -5,6 +5,7 @@ import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -51,20 +52,20 @@ public final class BrokerProbe {
     }
 
     /** Waits briefly for the response, or throws {@link ClientException}. The request must be safe to repeat. */
-    public <R extends ApiMessage> R ask(ApiMessage request, Class<R> responseType) {
-        return ask(request, responseType, waitMs);
+    public <R extends ApiMessage> R ask(ApiRequest<R> request) {
+        return ask(request, waitMs);
     }
 
     /** Like {@link #ask}, but waits for the client's whole time-out, since the response may be large. */
-    public <R extends ApiMessage> R askPatiently(ApiMessage request, Class<R> responseType) {
-        return ask(request, responseType, patientWaitMs);
+    public <R extends ApiMessage> R askPatiently(ApiRequest<R> request) {
+        return ask(request, patientWaitMs);
     }
 
-    private <R extends ApiMessage> R ask(ApiMessage request, Class<R> responseType, int timeoutMs) {
+    private <R extends ApiMessage> R ask(ApiRequest<R> request, int timeoutMs) {
         boolean reused = isOpen();
         BrokerConnection open = connection();
         try {
-            return open.call(request, responseType, timeoutMs);
+            return open.call(request, timeoutMs);
         } catch (ClientException e) {
             if (!closedByBroker(e)) {
                 throw e;
@@ -72,7 +73,7 @@ public final class BrokerProbe {
             if (reused) {
                 // The broker may only have restarted since the connection was opened.
                 open.close();
-                return ask(request, responseType, timeoutMs);
+                return ask(request, timeoutMs);
             }
             // Brokers do not announce private APIs, and close the connection at one that they lack.
             boolean older =
@@ -82,10 +83,10 @@ public final class BrokerProbe {
     }
 
     /** Like {@link #ask}, but empty if the broker closes the connection, as a release does that lacks the request. */
-    public <R extends ApiMessage> Optional<R> askIfSupported(ApiMessage request, Class<R> responseType) {
+    public <R extends ApiMessage> Optional<R> askIfSupported(ApiRequest<R> request) {
         BrokerConnection open = connection();
         try {
-            return Optional.of(open.call(request, responseType, waitMs));
+            return Optional.of(open.call(request, waitMs));
         } catch (ClientException e) {
             if (!closedByBroker(e)) {
                 throw e;

@@ -90,7 +90,7 @@ public final class Brokers {
                 DescribeClusterRequest.builder().includeFencedBrokers(true).build();
         return client.retrying(
                 () -> client.offersVersion(ApiKey.DESCRIBE_CLUSTER, MinorityExit.FIRST_VERSION_WITH_FENCED_BROKERS)
-                        ? client.call(request, DescribeClusterResponse.class).brokers().stream()
+                        ? client.call(request).brokers().stream()
                                 .map(DescribeClusterResponse.Broker::brokerId)
                                 .toList()
                         : List.of());

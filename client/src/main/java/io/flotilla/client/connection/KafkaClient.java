@@ -11,6 +11,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ApiRequest;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.MetadataRequest;
@@ -247,18 +248,25 @@ public final class KafkaClient implements AutoCloseable {
     }
 
     /** Asks any broker. */
+    public <R extends ApiMessage> R call(ApiRequest<R> request) {
+        return anyConnection().call(request, timeoutMs());
+    }
+
     public <R extends ApiMessage> R call(ApiMessage request, Class<R> responseType) {
         return anyConnection().call(request, responseType, timeoutMs());
     }
 
     /** Asks one broker, which metadata must have named before. */
-    public <R extends ApiMessage> R call(
-            int brokerId, ApiMessage request, Class<R> responseType, int responseTimeoutMs) {
-        return connection(brokerId).call(request, responseType, responseTimeoutMs);
+    public <R extends ApiMessage> R call(int brokerId, ApiRequest<R> request, int responseTimeoutMs) {
+        return connection(brokerId).call(request, responseTimeoutMs);
+    }
+
+    public <R extends ApiMessage> R call(int brokerId, ApiRequest<R> request) {
+        return call(brokerId, request, timeoutMs());
     }
 
     public <R extends ApiMessage> R call(int brokerId, ApiMessage request, Class<R> responseType) {
-        return call(brokerId, request, responseType, timeoutMs());
+        return connection(brokerId).call(request, responseType, timeoutMs());
     }
 
     /** Asks one broker, and reads a response of more than {@code maxBytes} as a {@link ClippedFrame}. */
@@ -366,7 +374,7 @@ public final class KafkaClient implements AutoCloseable {
         BrokerConnection broker = anyConnection();
         boolean takesList = broker.versionOf(ApiKey.FIND_COORDINATOR) >= FIRST_VERSION_WITH_MANY_KEYS;
         var request = new FindCoordinatorRequest(takesList ? "" : key, keyType, takesList ? List.of(key) : List.of());
-        FindCoordinatorResponse response = broker.call(request, FindCoordinatorResponse.class, timeoutMs());
+        FindCoordinatorResponse response = broker.call(request, timeoutMs());
         FindCoordinatorResponse.Coordinator found = takesList
                 ? response.coordinators().get(0)
                 : new FindCoordinatorResponse.Coordinator(

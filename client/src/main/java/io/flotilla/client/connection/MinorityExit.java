@@ -4,7 +4,6 @@ import io.flotilla.client.ClientException;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeClusterRequest;
-import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeClusterResponse.Broker;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -45,9 +44,7 @@ final class MinorityExit {
         }
         var request =
                 DescribeClusterRequest.builder().includeFencedBrokers(true).build();
-        List<Broker> all = connection
-                .call(request, DescribeClusterResponse.class, TIMEOUT_MS)
-                .brokers();
+        List<Broker> all = connection.call(request, TIMEOUT_MS).brokers();
         List<Broker> unreached = all.stream().filter(Broker::isFenced).toList();
         return 2 * unreached.size() >= all.size() ? unreached : List.of();
     }

@@ -6,7 +6,6 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.OffsetCommitRequest;
-import io.flotilla.wire.message.OffsetCommitResponse;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
 import java.util.HashMap;
@@ -66,8 +65,7 @@ public record CommittedOffsets(KafkaClient client, int coordinator, boolean stab
         for (String group : groups) {
             OffsetFetchResponse response = client.call(
                     coordinator,
-                    OffsetFetchRequest.builder().groupId(group).topics(null).build(),
-                    OffsetFetchResponse.class);
+                    OffsetFetchRequest.builder().groupId(group).topics(null).build());
             client.check(
                     response.errorCode(),
                     "reading the offsets of group " + group,
@@ -109,8 +107,7 @@ public record CommittedOffsets(KafkaClient client, int coordinator, boolean stab
                                 metadata.apply(partition)),
                         (topic, partitions) -> new OffsetCommitRequest.Topic(topic, directory.id(topic), partitions)))
                 .build();
-        for (var topic :
-                client.call(coordinator, request, OffsetCommitResponse.class).topics()) {
+        for (var topic : client.call(coordinator, request).topics()) {
             for (var partition : topic.partitions()) {
                 client.check(
                         partition.errorCode(),
@@ -133,7 +130,7 @@ public record CommittedOffsets(KafkaClient client, int coordinator, boolean stab
                                 .build())
                         .toList())
                 .build();
-        return client.call(coordinator, request, OffsetFetchResponse.class).groups();
+        return client.call(coordinator, request).groups();
     }
 
     private SortedMap<TopicPartition, Long> offsets(OffsetFetchResponse.Group group, TopicDirectory directory) {

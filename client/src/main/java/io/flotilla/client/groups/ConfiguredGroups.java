@@ -5,7 +5,6 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
-import io.flotilla.wire.message.DescribeConfigsResponse;
 import io.flotilla.wire.message.ListConfigResourcesRequest;
 import io.flotilla.wire.message.ListConfigResourcesResponse;
 import java.util.List;
@@ -59,8 +58,7 @@ public record ConfiguredGroups(
                             .map(id -> new DescribeConfigsRequest.Resource(GROUP, id, null))
                             .toList())
                     .build();
-            for (var group : client.retrying(() -> client.call(request, DescribeConfigsResponse.class))
-                    .results()) {
+            for (var group : client.retrying(() -> client.call(request)).results()) {
                 String id = group.resourceName();
                 if (group.errorCode() == ErrorCode.GROUP_AUTHORIZATION_FAILED.code()) {
                     denied.add(id);
@@ -78,7 +76,7 @@ public record ConfiguredGroups(
 
     private static ListConfigResourcesResponse list(KafkaClient client) {
         return client.offersVersion(ApiKey.LIST_CONFIG_RESOURCES, 1)
-                ? client.call(new ListConfigResourcesRequest(List.of(GROUP)), ListConfigResourcesResponse.class)
+                ? client.call(new ListConfigResourcesRequest(List.of(GROUP)))
                 : ListConfigResourcesResponse.builder()
                         .errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
                         .build();

@@ -22,8 +22,8 @@ public record ExpiredUnread(String topic, long records, long ageMs) {
     /** Adds up the counts of the brokers that answer, ordered by topic, and warns of the others. */
     public static List<ExpiredUnread> of(KafkaClient client, String group) {
         Map<String, ExpiredUnread> byTopic = new TreeMap<>();
-        BrokerSurvey<DescribeExpiredResponse> survey = client.brokers()
-                .askAll(probe -> probe.ask(new DescribeExpiredRequest(group), DescribeExpiredResponse.class));
+        BrokerSurvey<DescribeExpiredResponse> survey =
+                client.brokers().askAll(probe -> probe.ask(new DescribeExpiredRequest(group)));
         for (DescribeExpiredResponse answer :
                 survey.orWarn("the count of expired records").values()) {
             for (DescribeExpiredResponse.Topic topic : answer.topics()) {

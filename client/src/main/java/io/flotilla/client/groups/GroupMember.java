@@ -162,11 +162,8 @@ public final class GroupMember implements GroupReader {
             JoinGroupResponse response = requestJoin();
             memberId = response.memberId();
             generation = response.generationId();
-            SyncGroupResponse synced = client.call(
-                    coordinator,
-                    syncRequest(response),
-                    SyncGroupResponse.class,
-                    REBALANCE_TIMEOUT_MS + client.timeoutMs());
+            SyncGroupResponse synced =
+                    client.call(coordinator, syncRequest(response), REBALANCE_TIMEOUT_MS + client.timeoutMs());
             if (synced.errorCode() != ErrorCode.REBALANCE_IN_PROGRESS.code()) {
                 client.check(synced.errorCode(), "joining group " + group, null, Operation.READ.onGroup(group));
                 begin(ConsumerProtocol.assignedPartitions(synced.assignment()));
@@ -189,8 +186,7 @@ public final class GroupMember implements GroupReader {
                             .metadata(ConsumerProtocol.subscription(topics))
                             .build()))
                     .build();
-            JoinGroupResponse response = client.call(
-                    coordinator, request, JoinGroupResponse.class, REBALANCE_TIMEOUT_MS + client.timeoutMs());
+            JoinGroupResponse response = client.call(coordinator, request, REBALANCE_TIMEOUT_MS + client.timeoutMs());
             ErrorCode error = ErrorCode.of(response.errorCode());
             if (error == ErrorCode.MEMBER_ID_REQUIRED) {
                 memberId = response.memberId();

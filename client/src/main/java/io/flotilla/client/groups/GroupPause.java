@@ -9,7 +9,6 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeGroupPauseRequest;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import io.flotilla.wire.message.DescribeQueueRequest;
-import io.flotilla.wire.message.DescribeQueueResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -156,7 +155,7 @@ public final class GroupPause {
             return Optional.of("broker " + stale.get() + " to learn of the pause from the metadata leader");
         }
         Map<TopicPartition, Long> counts = new HashMap<>();
-        client.retrying(() -> client.call(new DescribeQueueRequest(id), DescribeQueueResponse.class))
+        client.retrying(() -> client.call(new DescribeQueueRequest(id)))
                 .partitions()
                 .forEach(each -> counts.put(new TopicPartition(each.topic(), each.partition()), each.inFlight()));
         for (Group.Progress progress : group.partitions()) {
@@ -189,7 +188,7 @@ public final class GroupPause {
             throw ClientException.fatal(
                     "broker " + broker + " cannot pause groups; that needs a Flotilla release after 0.4.0");
         }
-        return client.call(broker, new DescribeGroupPauseRequest(id), DescribeGroupPauseResponse.class);
+        return client.call(broker, new DescribeGroupPauseRequest(id));
     }
 
     private void set(String name, String value) {

@@ -61,7 +61,7 @@ public final class Groups {
     private static List<Listed> listOf(BrokerProbe probe) {
         int broker = probe.id();
         ListGroupsResponse response =
-                probe.askPatiently(ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+                probe.askPatiently(ListGroupsRequest.builder().build());
         ClientException.check(response.errorCode(), "listing the groups of broker " + broker, null);
         return response.groups().stream()
                 .map(group -> new Listed(
@@ -85,7 +85,7 @@ public final class Groups {
         Partial<ListIdleGroupsResponse.Group> idle =
                 Partial.fromCoordinators(client, "__consumer_offsets", "the idle times", probe -> {
                     ListIdleGroupsResponse response =
-                            probe.askPatiently(ListIdleGroupsRequest.builder().build(), ListIdleGroupsResponse.class);
+                            probe.askPatiently(ListIdleGroupsRequest.builder().build());
                     ClientException.check(
                             response.errorCode(), "listing the idle groups of broker " + probe.id(), null);
                     return response.groups();
@@ -190,8 +190,7 @@ public final class Groups {
                 List<String> ids = batch.subList(from, Math.min(batch.size(), from + MAX_DELETES_PER_REQUEST)).stream()
                         .map(Listed::id)
                         .toList();
-                DeleteGroupsResponse response = client.call(
-                        batch.get(0).coordinator(), new DeleteGroupsRequest(ids), DeleteGroupsResponse.class);
+                DeleteGroupsResponse response = client.call(batch.get(0).coordinator(), new DeleteGroupsRequest(ids));
                 for (DeleteGroupsResponse.Group result : response.results()) {
                     switch (ErrorCode.of(result.errorCode())) {
                         case NONE, GROUP_ID_NOT_FOUND -> deleted.accept(result.groupId());
@@ -207,9 +206,8 @@ public final class Groups {
     public void delete(String id) {
         DeleteGroupsRequest request = new DeleteGroupsRequest(List.of(id));
         client.brokers().askCoordinator(id, coordinator -> {
-            DeleteGroupsResponse.Group result = client.call(coordinator, request, DeleteGroupsResponse.class)
-                    .results()
-                    .get(0);
+            DeleteGroupsResponse.Group result =
+                    client.call(coordinator, request).results().get(0);
             short code = result.errorCode();
             String detail =
                     switch (ErrorCode.of(code)) {

@@ -38,10 +38,7 @@ record Memberships(KafkaClient client, int coordinator) {
     }
 
     private List<Membership> classic(List<String> ids) {
-        return client
-                .call(coordinator, new DescribeGroupsRequest(ids, false), DescribeGroupsResponse.class)
-                .groups()
-                .stream()
+        return client.call(coordinator, new DescribeGroupsRequest(ids, false)).groups().stream()
                 .filter(group -> exists(group.groupId(), group.errorCode(), group.errorMessage()))
                 // Before version 6, this is how a broker describes a group that it does not have.
                 .filter(group -> !group.groupState().equals("Dead"))
@@ -56,10 +53,7 @@ record Memberships(KafkaClient client, int coordinator) {
     }
 
     private List<Membership> consumer(List<String> ids) {
-        return client
-                .call(coordinator, new ConsumerGroupDescribeRequest(ids, false), ConsumerGroupDescribeResponse.class)
-                .groups()
-                .stream()
+        return client.call(coordinator, new ConsumerGroupDescribeRequest(ids, false)).groups().stream()
                 .filter(group -> exists(group.groupId(), group.errorCode(), group.errorMessage()))
                 .map(group -> new Membership(
                         group.groupId(),
@@ -70,10 +64,7 @@ record Memberships(KafkaClient client, int coordinator) {
     }
 
     private List<Membership> share(List<String> ids) {
-        return client
-                .call(coordinator, new ShareGroupDescribeRequest(ids, false), ShareGroupDescribeResponse.class)
-                .groups()
-                .stream()
+        return client.call(coordinator, new ShareGroupDescribeRequest(ids, false)).groups().stream()
                 .filter(group -> exists(group.groupId(), group.errorCode(), group.errorMessage()))
                 .map(group -> new Membership(
                         group.groupId(),
@@ -84,13 +75,7 @@ record Memberships(KafkaClient client, int coordinator) {
     }
 
     private List<Membership> streams(List<String> ids) {
-        return client
-                .call(
-                        coordinator,
-                        new StreamsGroupDescribeRequest(ids, false, false),
-                        StreamsGroupDescribeResponse.class)
-                .groups()
-                .stream()
+        return client.call(coordinator, new StreamsGroupDescribeRequest(ids, false, false)).groups().stream()
                 .filter(group -> exists(group.groupId(), group.errorCode(), group.errorMessage()))
                 .map(group -> new Membership(
                         group.groupId(),

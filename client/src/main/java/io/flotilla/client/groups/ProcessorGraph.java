@@ -46,9 +46,7 @@ public record ProcessorGraph(List<Part> parts, boolean withheld) {
                 return new ProcessorGraph(List.of(), false);
             }
             var request = new StreamsGroupDescribeRequest(List.of(group), false, true);
-            var answer = client.call(coordinator, request, StreamsGroupDescribeResponse.class)
-                    .groups()
-                    .get(0);
+            var answer = client.call(coordinator, request).groups().get(0);
             client.check(
                     answer.errorCode(),
                     "describing group " + group,

@@ -151,7 +151,7 @@ public final class ShareMember implements GroupReader {
 
     private ShareGroupHeartbeatResponse heartbeat(int memberEpoch) {
         ShareGroupHeartbeatRequest request = new ShareGroupHeartbeatRequest(group, memberId, memberEpoch, null, topics);
-        return client.call(client.coordinator(group), request, ShareGroupHeartbeatResponse.class);
+        return client.call(client.coordinator(group), request);
     }
 
     private void assign(ShareGroupHeartbeatResponse.Assignment assigned) {

@@ -25,8 +25,7 @@ public record ShareOffsets(KafkaClient client, int coordinator) {
                 .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
                 .toList());
         Map<String, Figures> figures = new HashMap<>();
-        for (var group : client.call(coordinator, request, DescribeShareGroupOffsetsResponse.class)
-                .groups()) {
+        for (var group : client.call(coordinator, request).groups()) {
             client.check(
                     group.errorCode(),
                     "reading the offsets of group " + group.groupId(),
@@ -62,8 +61,7 @@ public record ShareOffsets(KafkaClient client, int coordinator) {
                         partition -> new AlterShareGroupOffsetsRequest.Partition(
                                 partition.partition(), Objects.requireNonNull(offsets.get(partition))),
                         AlterShareGroupOffsetsRequest.Topic::new));
-        AlterShareGroupOffsetsResponse response =
-                client.call(coordinator, request, AlterShareGroupOffsetsResponse.class);
+        AlterShareGroupOffsetsResponse response = client.call(coordinator, request);
         String doing = "setting the offsets of group " + group;
         client.check(response.errorCode(), doing, response.errorMessage(), Operation.READ.onGroup(group));
         for (var topic : response.responses()) {

@@ -66,8 +66,7 @@ final class ShareSession {
                         partition -> new ShareFetchRequest.Partition(partition.partition(), List.of()),
                         (topic, asked) -> new ShareFetchRequest.Topic(directory.id(topic), asked)))
                 .build();
-        ShareFetchResponse response =
-                client.call(leader, request, ShareFetchResponse.class, waitMs + client.timeoutMs());
+        ShareFetchResponse response = client.call(leader, request, waitMs + client.timeoutMs());
         client.check(
                 response.errorCode(),
                 "reading for share group " + group,
@@ -152,7 +151,7 @@ final class ShareSession {
                                 partition.partition(), delivered.getOrDefault(partition, List.of())),
                         (topic, accepted) -> new ShareAcknowledgeRequest.Topic(directory.id(topic), accepted)));
         delivered.clear();
-        ShareAcknowledgeResponse response = client.call(leader, request, ShareAcknowledgeResponse.class);
+        ShareAcknowledgeResponse response = client.call(leader, request);
         String doing = "accepting records for share group " + group;
         client.check(response.errorCode(), doing, response.errorMessage(), Operation.READ.onGroup(group));
         epoch = sent + 1;

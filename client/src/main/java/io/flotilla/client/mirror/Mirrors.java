@@ -87,7 +87,7 @@ public final class Mirrors {
                 dryRun,
                 action == Action.PROMOTE_WITH_SPLIT_GROUPS);
         return client.retrying(() -> {
-            AlterMirrorResponse response = client.call(request, AlterMirrorResponse.class);
+            AlterMirrorResponse response = client.call(request);
             client.check(
                     response.errorCode(),
                     action.doing + " mirror link " + link,
@@ -101,7 +101,7 @@ public final class Mirrors {
     public MirrorStatus status() {
         requireSupport();
         BrokerSurvey<List<DescribeMirrorsResponse.Link>> survey =
-                client.brokers().askAll(probe -> links(probe.ask(ALL_LINKS, DescribeMirrorsResponse.class)));
+                client.brokers().askAll(probe -> links(probe.ask(ALL_LINKS)));
         if (survey.answers().isEmpty()) {
             survey.requireAll();
         }
@@ -134,7 +134,7 @@ public final class Mirrors {
             return Optional.empty();
         }
         try {
-            return client.retrying(() -> links(client.call(ALL_LINKS, DescribeMirrorsResponse.class))).stream()
+            return client.retrying(() -> links(client.call(ALL_LINKS))).stream()
                     .flatMap(link -> link.topics().stream()
                             .filter(mirror -> mirror.name().equals(topic))
                             .map(mirror ->
@@ -169,7 +169,7 @@ public final class Mirrors {
                 .clientSoftwareName("flotilla")
                 .clientSoftwareVersion("1")
                 .build();
-        return obstacle(client.retrying(() -> client.call(request, ApiVersionsResponse.class)));
+        return obstacle(client.retrying(() -> client.call(request)));
     }
 
     static Optional<String> obstacle(ApiVersionsResponse broker) {

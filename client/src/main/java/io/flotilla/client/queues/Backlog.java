@@ -49,8 +49,7 @@ public record Backlog(Map<TopicPartition, Counts> partitions, List<String> notes
     public static Backlog of(KafkaClient client, String group) {
         List<DescribeQueueResponse.Partition> answers;
         try {
-            answers = client.call(new DescribeQueueRequest(group), DescribeQueueResponse.class)
-                    .partitions();
+            answers = client.call(new DescribeQueueRequest(group)).partitions();
         } catch (ClientException e) {
             // An older release closes the connection.
             return UNKNOWN;

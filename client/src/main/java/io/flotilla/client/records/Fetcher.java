@@ -164,11 +164,8 @@ public final class Fetcher {
         SortedMap<Integer, List<TopicPartition>> next = byLeader.tailMap(lastLeader + 1);
         lastLeader = next.isEmpty() ? byLeader.firstKey() : next.firstKey();
         int waitMs = WAIT_MS / byLeader.size();
-        FetchResponse response = client.call(
-                lastLeader,
-                request(byLeader.get(lastLeader), waitMs),
-                FetchResponse.class,
-                waitMs + client.timeoutMs());
+        FetchResponse response =
+                client.call(lastLeader, request(byLeader.get(lastLeader), waitMs), waitMs + client.timeoutMs());
         ClientException.check(response.errorCode(), doing, null);
         Map<TopicPartition, FetchResponse.Partition> fetched = new LinkedHashMap<>();
         for (FetchResponse.Topic topic : response.responses()) {

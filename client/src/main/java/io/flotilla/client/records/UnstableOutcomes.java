@@ -92,11 +92,7 @@ final class UnstableOutcomes {
             TopicPartition partition = reader.partition();
             DescribeProducersRequest request = new DescribeProducersRequest(
                     List.of(new DescribeProducersRequest.Topic(partition.topic(), List.of(partition.partition()))));
-            openSince = reader
-                    .client()
-                    .call(reader.directory().leader(partition), request, DescribeProducersResponse.class)
-                    .topics()
-                    .stream()
+            openSince = reader.client().call(reader.directory().leader(partition), request).topics().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .flatMap(described -> described.activeProducers().stream())
                     .filter(producer -> producer.currentTxnStartOffset() >= 0)

@@ -59,9 +59,8 @@ record BackupSummary(Source source, long newestRecordMs, List<String> origins, l
     /** A corrupt topic has no records here; its restore names the object. */
     static DescribeSavedTopicResponse describe(KafkaClient client, Topic topic) {
         return client.retrying(() -> {
-            DescribeSavedTopicResponse response = client.call(
-                    new DescribeSavedTopicRequest(topic.clusterId(), topic.topicId()),
-                    DescribeSavedTopicResponse.class);
+            DescribeSavedTopicResponse response =
+                    client.call(new DescribeSavedTopicRequest(topic.clusterId(), topic.topicId()));
             if (response.errorCode() != ErrorCode.INVALID_RECORD.code()) {
                 client.check(
                         response.errorCode(),

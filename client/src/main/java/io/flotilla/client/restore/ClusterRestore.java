@@ -152,7 +152,7 @@ public final class ClusterRestore {
         RestoreClusterRequest request =
                 new RestoreClusterRequest(source.clusterId(), source.backupId(), beforeTopics, afterTopics);
         return client.retrying(() -> {
-            RestoreClusterResponse response = client.call(request, RestoreClusterResponse.class);
+            RestoreClusterResponse response = client.call(request);
             client.check(
                     response.errorCode(),
                     "restoring the cluster's state",

@@ -92,7 +92,7 @@ public record Rescue(Restore restore, String newName, boolean withDeleted) {
                 Objects.requireNonNullElse(restore.options.replicationFactor(), (short) -1),
                 dryRun);
         RescueTopicResponse rescued = client.retrying(() -> {
-            RescueTopicResponse response = client.call(request, RescueTopicResponse.class);
+            RescueTopicResponse response = client.call(request);
             if (response.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
                 throw ClientException.fatal(String.valueOf(response.errorMessage()));
             }

@@ -167,14 +167,14 @@ public final class Restore {
     }
 
     private RestoreSchemasResponse askRegistry(RestoreSchemasRequest request) {
-        RestoreSchemasResponse response = client.call(request, RestoreSchemasResponse.class);
+        RestoreSchemasResponse response = client.call(request);
         if (!response.servingBrokers().isEmpty()) {
             int serving = client.metadata(List.of(), false).brokers().stream()
                     .map(MetadataResponse.Broker::nodeId)
                     .filter(response.servingBrokers()::contains)
                     .findFirst()
                     .orElseThrow(() -> ClientException.network("the brokers that serve the schema registry are down"));
-            response = client.call(serving, request, RestoreSchemasResponse.class);
+            response = client.call(serving, request);
         }
         client.check(
                 response.errorCode(), "restoring the schemas", response.errorMessage(), Operation.ALTER.onCluster());
@@ -228,7 +228,7 @@ public final class Restore {
                 options.newestOffsets() || topic.own(),
                 keptForever.contains(topic));
         RestoreTopicResponse restored = client.retrying(() -> {
-            RestoreTopicResponse response = client.call(request, RestoreTopicResponse.class);
+            RestoreTopicResponse response = client.call(request);
             client.check(
                     response.errorCode(),
                     "restoring topic " + topic.name(),

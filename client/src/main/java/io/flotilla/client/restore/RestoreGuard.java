@@ -113,7 +113,7 @@ public final class RestoreGuard {
                         .map(topic -> new CheckRestoreRequest.Topic(topic.name(), topic.topicId()))
                         .toList());
         return client.retrying(() -> {
-            CheckRestoreResponse response = client.call(request, CheckRestoreResponse.class);
+            CheckRestoreResponse response = client.call(request);
             client.check(
                     response.errorCode(), "checking the restore", response.errorMessage(), Operation.ALTER.onCluster());
             return response;
@@ -129,7 +129,7 @@ public final class RestoreGuard {
             FinishRestoreRequest request =
                     new FinishRestoreRequest(source.clusterId(), source.backupId(), scope == Scope.CLUSTER);
             restore.attempt(() -> client.retry(() -> {
-                FinishRestoreResponse response = client.call(request, FinishRestoreResponse.class);
+                FinishRestoreResponse response = client.call(request);
                 client.check(
                         response.errorCode(),
                         "finishing the restore",

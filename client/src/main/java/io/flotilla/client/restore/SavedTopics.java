@@ -59,7 +59,7 @@ public record SavedTopics(
 
     private static ListSavedTopicsResponse page(KafkaClient client, ListSavedTopicsRequest request) {
         return client.retrying(() -> {
-            ListSavedTopicsResponse response = client.call(request, ListSavedTopicsResponse.class);
+            ListSavedTopicsResponse response = client.call(request);
             client.check(
                     response.errorCode(), "listing saved topics", response.errorMessage(), Operation.ALTER.onCluster());
             return response;

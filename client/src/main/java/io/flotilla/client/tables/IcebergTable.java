@@ -48,8 +48,7 @@ public record IcebergTable(
             return Optional.empty();
         }
         try {
-            return in(client.call(leader, new DescribeTablesRequest(topic.name()), DescribeTablesResponse.class))
-                    .stream()
+            return in(client.call(leader, new DescribeTablesRequest(topic.name()))).stream()
                     .findFirst();
         } catch (ClientException e) {
             // A release without tables closes the connection.

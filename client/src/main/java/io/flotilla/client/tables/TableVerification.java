@@ -118,7 +118,7 @@ public final class TableVerification {
                 .mapToInt(MetadataResponse.Partition::leaderId)
                 .findFirst()
                 .orElseThrow(() -> ClientException.fatal("topic " + topic + " was replaced meanwhile"));
-        VerifyTableResponse response = client.call(leader, request, VerifyTableResponse.class, RANGE_TIMEOUT_MS);
+        VerifyTableResponse response = client.call(leader, request, RANGE_TIMEOUT_MS);
         client.check(
                 response.errorCode(),
                 "verifying the table of " + topic + "-" + request.partition(),

@@ -5,7 +5,6 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeClusterRequest;
-import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeRemoteResponse;
 import java.util.List;
@@ -81,12 +80,10 @@ public final class StoreOutage {
         DescribeClusterRequest rights = DescribeClusterRequest.builder()
                 .includeClusterAuthorizedOperations(true)
                 .build();
-        if ((client.call(broker, rights, DescribeClusterResponse.class).clusterAuthorizedOperations() & DESCRIBE)
-                == 0) {
+        if ((client.call(broker, rights).clusterAuthorizedOperations() & DESCRIBE) == 0) {
             return null;
         }
-        DescribeRemoteResponse store =
-                client.call(broker, new DescribeRemoteRequest(List.of(topic)), DescribeRemoteResponse.class);
+        DescribeRemoteResponse store = client.call(broker, new DescribeRemoteRequest(List.of(topic)));
         return store.partitions().isEmpty() ? null : store.problem();
     }
 }

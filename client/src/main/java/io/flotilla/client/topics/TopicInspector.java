@@ -45,10 +45,8 @@ final class TopicInspector {
         }
         DescribeLogDirsRequest request = new DescribeLogDirsRequest(
                 TopicPartition.nest(partitions, TopicPartition::partition, DescribeLogDirsRequest.Topic::new), false);
-        BrokerSurvey<Sizes> survey = client.brokers()
-                .askAll(probe -> new Sizes(
-                        probe.askPatiently(request, DescribeLogDirsResponse.class),
-                        probe.askIfSupported(remote, DescribeRemoteResponse.class)));
+        BrokerSurvey<Sizes> survey =
+                client.brokers().askAll(probe -> new Sizes(probe.askPatiently(request), probe.askIfSupported(remote)));
         for (Sizes answer : survey.orWarn("the sizes of partitions").values()) {
             addSizes(answer.local());
             answer.remote().ifPresent(response -> addRemoteSizes(response, directory));
@@ -60,9 +58,7 @@ final class TopicInspector {
     /** Asks one broker first, because each denial is a line in an audit log. */
     private static boolean maySeeSizes(KafkaClient client) {
         var request = new DescribeLogDirsRequest(List.of(), false);
-        return client.retrying(() -> client.call(request, DescribeLogDirsResponse.class))
-                        .errorCode()
-                != ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
+        return client.retrying(() -> client.call(request)).errorCode() != ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
     }
 
     static List<TopicDetails> inspect(

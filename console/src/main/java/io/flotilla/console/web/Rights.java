@@ -6,19 +6,13 @@ import io.flotilla.client.Right;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
-import io.flotilla.wire.message.ConsumerGroupDescribeResponse;
 import io.flotilla.wire.message.DescribeClusterRequest;
-import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeGroupsRequest;
-import io.flotilla.wire.message.DescribeGroupsResponse;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
-import io.flotilla.wire.message.DescribeTransactionsResponse;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
-import io.flotilla.wire.message.ShareGroupDescribeResponse;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;
-import io.flotilla.wire.message.StreamsGroupDescribeResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -164,7 +158,7 @@ public final class Rights {
                 .allowAutoTopicCreation(false)
                 .includeTopicAuthorizedOperations(true)
                 .build();
-        return visit.client().call(request, MetadataResponse.class).topics();
+        return visit.client().call(request).topics();
     }
 
     private static int operationsOf(MetadataResponse.Topic topic) {
@@ -175,12 +169,12 @@ public final class Rights {
         DescribeClusterRequest request = DescribeClusterRequest.builder()
                 .includeClusterAuthorizedOperations(true)
                 .build();
-        return client.call(request, DescribeClusterResponse.class).clusterAuthorizedOperations();
+        return client.call(request).clusterAuthorizedOperations();
     }
 
     private static int transactionOperations(KafkaClient client, String id) {
         DescribeTransactionsRequest request = new DescribeTransactionsRequest(List.of(id), true);
-        return client.call(client.transactionCoordinator(id), request, DescribeTransactionsResponse.class)
+        return client.call(client.transactionCoordinator(id), request)
                 .transactionStates()
                 .get(0)
                 .authorizedOperations();
@@ -191,29 +185,19 @@ public final class Rights {
         int coordinator = client.coordinator(group);
         List<String> ids = List.of(group);
         return Stream.<IntSupplier>of(
-                        () -> client.call(
-                                        coordinator, new DescribeGroupsRequest(ids, true), DescribeGroupsResponse.class)
+                        () -> client.call(coordinator, new DescribeGroupsRequest(ids, true))
                                 .groups()
                                 .get(0)
                                 .authorizedOperations(),
-                        () -> client.call(
-                                        coordinator,
-                                        new ConsumerGroupDescribeRequest(ids, true),
-                                        ConsumerGroupDescribeResponse.class)
+                        () -> client.call(coordinator, new ConsumerGroupDescribeRequest(ids, true))
                                 .groups()
                                 .get(0)
                                 .authorizedOperations(),
-                        () -> client.call(
-                                        coordinator,
-                                        new ShareGroupDescribeRequest(ids, true),
-                                        ShareGroupDescribeResponse.class)
+                        () -> client.call(coordinator, new ShareGroupDescribeRequest(ids, true))
                                 .groups()
                                 .get(0)
                                 .authorizedOperations(),
-                        () -> client.call(
-                                        coordinator,
-                                        new StreamsGroupDescribeRequest(ids, true, false),
-                                        StreamsGroupDescribeResponse.class)
+                        () -> client.call(coordinator, new StreamsGroupDescribeRequest(ids, true, false))
                                 .groups()
                                 .get(0)
                                 .authorizedOperations())

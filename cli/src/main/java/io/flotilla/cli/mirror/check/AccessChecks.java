@@ -43,7 +43,7 @@ final class AccessChecks {
     }
 
     private static MirroredAcls acls(Source source) {
-        DescribeAclsResponse response = source.client().call(MirroredAcls.request(), DescribeAclsResponse.class);
+        DescribeAclsResponse response = source.client().call(MirroredAcls.request());
         if (response.errorCode() != ErrorCode.SECURITY_DISABLED.code()) {
             ClientException.check(response.errorCode(), "listing them", response.errorMessage());
         }

@@ -34,8 +34,7 @@ public record DiskNeed(long oneCopy, long total, int brokers, long perBroker) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
         boolean known = false;
         var request = new DescribeLogDirsRequest(null, false);
-        var answers =
-                source.readBrokers(WHAT, RIGHT, probe -> probe.askPatiently(request, DescribeLogDirsResponse.class));
+        var answers = source.readBrokers(WHAT, RIGHT, probe -> probe.askPatiently(request));
         for (var answer : answers.entrySet()) {
             known |= source.read(WHAT, RIGHT, "broker " + answer.getKey(), () -> addSizes(answer.getValue(), sizes))
                     .isPresent();

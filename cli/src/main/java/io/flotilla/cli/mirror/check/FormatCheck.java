@@ -84,10 +84,9 @@ final class FormatCheck {
     private void checkFirstBatch(int leader, TopicPartition partition, long start) {
         FetchRequest request = new FetchLimits(Isolation.READ_UNCOMMITTED, 0, 1, 1)
                 .request(List.of(partition), only -> start, directory::id);
-        List<FetchResponse.Partition> answers =
-                source.client().call(leader, request, FetchResponse.class).responses().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .toList();
+        List<FetchResponse.Partition> answers = source.client().call(leader, request).responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .toList();
         // A throttled fetch has no partitions.
         ErrorCode error = answers.isEmpty()
                 ? ErrorCode.THROTTLING_QUOTA_EXCEEDED

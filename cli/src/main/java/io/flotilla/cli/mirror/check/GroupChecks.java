@@ -60,7 +60,7 @@ final class GroupChecks {
 
     private static ListGroupsResponse list(BrokerProbe probe) {
         ListGroupsResponse response =
-                probe.askPatiently(ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+                probe.askPatiently(ListGroupsRequest.builder().build());
         ClientException.check(response.errorCode(), "listing them", null);
         return response;
     }

@@ -52,7 +52,7 @@ final class SettingChecks {
     private static void checkTopics(Source source, Map<String, Topic> topics) {
         DescribeConfigsRequest request = request(TOPIC, List.copyOf(topics.keySet()));
         DescribeConfigsResponse response =
-                source.client().retrying(() -> source.client().call(request, DescribeConfigsResponse.class));
+                source.client().retrying(() -> source.client().call(request));
         for (DescribeConfigsResponse.Resource result : response.results()) {
             Topic topic = topics.get(result.resourceName());
             if (result.errorCode() != ErrorCode.NONE.code()) {
@@ -175,7 +175,7 @@ final class SettingChecks {
 
     private static List<Config> brokerConfigs(BrokerProbe probe) {
         DescribeConfigsResponse.Resource result = probe.askPatiently(
-                        request(BROKER, List.of(Integer.toString(probe.id()))), DescribeConfigsResponse.class)
+                        request(BROKER, List.of(Integer.toString(probe.id()))))
                 .results()
                 .get(0);
         ClientException.check(result.errorCode(), "describing them", result.errorMessage());

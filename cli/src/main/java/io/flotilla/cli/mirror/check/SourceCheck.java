@@ -8,7 +8,6 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.handshake.BrokerVersions;
 import io.flotilla.wire.message.ApiVersionsRequest;
-import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.Comparator;
@@ -83,7 +82,7 @@ public final class SourceCheck {
                 .includeTopicAuthorizedOperations(
                         SourceVersions.offers(versions, ApiKey.METADATA, SourceVersions.METADATA_WITH_RIGHTS))
                 .build();
-        MetadataResponse cluster = client.retrying(() -> client.call(all, MetadataResponse.class));
+        MetadataResponse cluster = client.retrying(() -> client.call(all));
         List<MetadataResponse.Topic> topics = cluster.topics().stream()
                 .filter(topic -> !MirroredTopics.isInternal(topic.name(), topic.isInternal()))
                 .filter(topic -> selected.test(topic.name()))
@@ -97,7 +96,7 @@ public final class SourceCheck {
                 .clientSoftwareName("flotilla")
                 .clientSoftwareVersion("1")
                 .build();
-        return new BrokerVersions(client.retrying(() -> client.call(request, ApiVersionsResponse.class)));
+        return new BrokerVersions(client.retrying(() -> client.call(request)));
     }
 
     private static void checkVersions(BrokerVersions versions, Findings findings) {

@@ -56,7 +56,7 @@ final class KafkaAppender {
     boolean mayFill(String topic) {
         var request = new WriteTxnMarkersRequest(
                 List.of(marker(ProducerIdentity.NONE, List.of(new TopicPartition(topic, Integer.MAX_VALUE)))));
-        return kafka.client.call(request, WriteTxnMarkersResponse.class).markers().stream()
+        return kafka.client.call(request).markers().stream()
                 .flatMap(marker -> marker.topics().stream())
                 .flatMap(each -> each.partitions().stream())
                 .noneMatch(each -> each.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code());

@@ -52,11 +52,8 @@ final class FetchedSide implements Side {
     private long offset(int leader, long timestamp, Isolation isolation) {
         ListOffsetsRequest request =
                 new OffsetQuery(timestamp, isolation).request(List.of(partition), client.timeoutMs());
-        ListOffsetsResponse.Partition answer = client.call(leader, request, ListOffsetsResponse.class)
-                .topics()
-                .get(0)
-                .partitions()
-                .get(0);
+        ListOffsetsResponse.Partition answer =
+                client.call(leader, request).topics().get(0).partitions().get(0);
         client.check(answer.errorCode(), doing, null, Operation.READ.onTopic(partition.topic()));
         return answer.offset();
     }
@@ -67,10 +64,8 @@ final class FetchedSide implements Side {
     }
 
     private Optional<Page> fetch(int leader, UUID topicId, long offset) {
-        FetchResponse response = client.call(
-                leader,
-                RecordDigests.fetch(partition.topic(), topicId, partition.partition(), offset),
-                FetchResponse.class);
+        FetchResponse response =
+                client.call(leader, RecordDigests.fetch(partition.topic(), topicId, partition.partition(), offset));
         client.check(response.errorCode(), doing, null, Operation.READ.onTopic(partition.topic()));
         for (FetchResponse.Topic topic : response.responses()) {
             for (FetchResponse.Partition fetched : topic.partitions()) {

@@ -73,7 +73,7 @@ final class LeaderDigests {
         DigestMirrorRequest request =
                 new DigestMirrorRequest(link, partition.topic(), partition.partition(), source, offset);
         return client.retrying(() -> client.brokers().askLeader(partition, Operation.READ, (leader, topicId) -> {
-            DigestMirrorResponse answer = client.call(leader, request, DigestMirrorResponse.class);
+            DigestMirrorResponse answer = client.call(leader, request);
             if (offset != BOUNDS && answer.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
                 return answer;
             }
