@@ -52,7 +52,7 @@ final class DebugBundle implements AutoCloseable {
         try {
             state = ClusterInspector.inspect(client);
         } catch (ClientException e) {
-            leaveOut("the cluster's state", e);
+            leaveOut("the cluster's state", e.getMessage());
             return;
         }
         addJson("health.json", HealthCommand.report(state));
@@ -61,6 +61,8 @@ final class DebugBundle implements AutoCloseable {
         for (ClusterState.Broker broker : state.brokers()) {
             if (broker.alive()) {
                 addBroker(client, broker);
+            } else {
+                leaveOut("broker " + broker.id(), "it is down or did not answer");
             }
         }
     }
@@ -74,7 +76,7 @@ final class DebugBundle implements AutoCloseable {
         try {
             settings = new BrokerConfigs(client).describe(broker.id());
         } catch (ClientException e) {
-            leaveOut("the properties and metrics of broker " + broker.id(), e);
+            leaveOut("the properties and metrics of broker " + broker.id(), e.getMessage());
             return;
         }
         Map<String, String> properties = new LinkedHashMap<>();
@@ -90,7 +92,7 @@ final class DebugBundle implements AutoCloseable {
             int port = Integer.parseInt(listener.substring(listener.lastIndexOf(':') + 1));
             add(dir + "metrics.txt", scrape(new HostPort(broker.address().host(), port)));
         } catch (IOException | IllegalArgumentException e) {
-            leaveOut("the metrics of broker " + broker.id() + " at " + listener, e);
+            leaveOut("the metrics of broker " + broker.id() + " at " + listener, e.getMessage());
         }
     }
 
@@ -111,8 +113,8 @@ final class DebugBundle implements AutoCloseable {
         }
     }
 
-    private void leaveOut(String what, Exception why) {
-        String problem = what + ": " + why.getMessage();
+    private void leaveOut(String what, @Nullable String why) {
+        String problem = what + ": " + why;
         leftOut.add(problem);
         onLeftOut.accept(problem);
     }

@@ -78,6 +78,11 @@ final class RecoverCommand implements Runnable {
             }
             RecoveryFormat.print(needed, out());
             if (needed.isEmpty()) {
+                survey.reports().forEach((broker, report) -> {
+                    if (report instanceof ReplicaReports.Report.Unreachable) {
+                        client.brokers().warn(broker, "did not answer", "the list of partitions to recover");
+                    }
+                });
                 return;
             }
             if (yes) {

@@ -58,7 +58,8 @@ public final class Brokers {
         warn(broker, failure.isOlderRelease() ? "runs a release that cannot answer" : "did not answer", what);
     }
 
-    void warn(int broker, String reason, String what) {
+    /** The same for a reason that follows the broker's name, as {@code is down}. */
+    public void warn(int broker, String reason, String what) {
         warnings.accept("broker " + broker + " " + reason + ", so " + what + " may be incomplete");
     }
 

@@ -53,11 +53,13 @@ final class PausedBrokerTest {
             "mirror list",
             "mirror status --json",
             "backup status",
+            "partition recover --all",
             "cluster config set log.retention.ms=7d");
 
     /** The commands that report on brokers, with what they print. */
     private static final Map<String, String> REPORTING_COMMANDS = Map.of(
             "cluster health", "Broker 3 \\S+ is down|broker 3, which is running",
+            "cluster status", "(?m)^3 .* down",
             "partition explain orders-0", "Broker 3 does not answer",
             "partition verify --all", "broker 3: unreachable");
 
@@ -135,12 +137,18 @@ final class PausedBrokerTest {
         List.of("backup verify", "schema list")
                 .forEach(command -> readings.put(command, new Reading(() -> cli.failure(command), WARNING)));
         readings.put("mirror check", new Reading(this::checkAsSource, WARNING));
+        readings.put("debug bundle", new Reading(this::writeBundle, "left out .*broker 3"));
         PAGES.forEach(path -> readings.put(path, new Reading(() -> page(path), WARNING)));
         return readings;
     }
 
     private String warnings(String command) {
         return cli.run(command).orFail().errors();
+    }
+
+    private String writeBundle() {
+        return warnings("debug bundle --out "
+                + TestDirectory.empty("paused-broker-bundle").resolve("debug.zip"));
     }
 
     /** This command takes no {@code --bootstrap}. */
