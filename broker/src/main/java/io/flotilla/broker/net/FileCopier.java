@@ -38,6 +38,7 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
     private static final int WRITABILITY_INDEX = 1;
 
     private final Executor blocking;
+    private final Executor turns;
     private final Deque<Part> parts = new ArrayDeque<>(1);
 
     /** The bytes in {@link #parts} and in the chunk that is being read. */
@@ -53,8 +54,10 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
     /** A piece of a frame, or an empty buffer that carries the promise of the write before it. */
     private record Part(ByteBuf bytes, boolean inFile, ChannelPromise promise) {}
 
-    FileCopier(Executor blocking) {
+    /** @param turns gets the encryption of each chunk on the loop, and runs it in a client's turn */
+    FileCopier(Executor blocking, Executor turns) {
         this.blocking = blocking;
+        this.turns = turns;
     }
 
     /** Returns the bytes that wait here. Any thread. */
@@ -159,7 +162,7 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
                 chunk.writeBytes(slice);
             }
             ByteBuf filled = chunk;
-            context.executor().execute(() -> sendChunk(context, filled));
+            context.executor().execute(() -> turns.execute(() -> sendChunk(context, filled)));
         } catch (RejectedExecutionException e) {
             release(chunk);
         } catch (RuntimeException | OutOfMemoryError e) {

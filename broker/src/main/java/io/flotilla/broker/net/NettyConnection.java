@@ -34,6 +34,8 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     /** How long a closing connection may take to send what is queued. */
     private static final long LINGER_SECONDS = 5;
 
+    private static final int MAX_BYTES_WITHOUT_TURN = 16 << 10;
+
     private final Channel channel;
     /** Changes only in {@link #moveTo}. */
     private volatile NettyLoop loop;
@@ -48,7 +50,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     private final LogThrottle logThrottle;
     private final String remoteAddress;
 
-    private final Runnable flush = this::flush;
+    private final Runnable flush = this::flushInTurn;
     private final SendQueue queue = new SendQueue(this::write, flush);
     private final FrameReader.Flow flow = new ReadFlow();
     private final Consumer<ByteBuf> deliverFrame = this::deliverFrame;
@@ -494,6 +496,15 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         if (!delivering && !flushScheduled) {
             flushScheduled = true;
             loop.execute(flush);
+        }
+    }
+
+    /** Large responses take long to write, and those of a fleet fall due together. */
+    private void flushInTurn() {
+        if (admission.isClient() && writer.unsentBytes() > MAX_BYTES_WITHOUT_TURN) {
+            loop.runForClient(FrameWriter.class, this::flush);
+        } else {
+            flush();
         }
     }
 

@@ -85,7 +85,15 @@ final class TlsConnection extends NettyConnection {
             long maxIdleMs,
             LogThrottle logThrottle,
             Setup setup) {
-        super(channel, remote, loop, handler, reader, maxIdleMs, logThrottle, new FileCopier(setup.blocking()));
+        super(
+                channel,
+                remote,
+                loop,
+                handler,
+                reader,
+                maxIdleMs,
+                logThrottle,
+                new FileCopier(setup.blocking(), step -> loop.runForClient(FileCopier.class, step)));
         this.channel = channel;
         this.remote = remote;
         this.handler = handler;

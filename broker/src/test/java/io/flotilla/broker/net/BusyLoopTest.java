@@ -147,6 +147,25 @@ class BusyLoopTest extends NettyNetworkFixture {
 
     @ParameterizedTest
     @MethodSource("transports")
+    void aLargeResponseWaitsForATurn(NettyTransport transport) throws IOException {
+        End client = startWithFleet(transport).get(0);
+        Connection connection = client.recorder().connection;
+        byte[] response = content(32 << 10, 1);
+        EventLoop loop = scheduler.loop(0);
+        CompletableFuture<Long> unsentInEarlierTurn = new CompletableFuture<>();
+        loop.execute(() -> {
+            loop.runForClient("fleet", () -> work("fleet", COSTLY));
+            loop.runForClient("fleet", () -> unsentInEarlierTurn.complete(connection.pendingBytes()));
+            connection.send(pooled(response));
+        });
+
+        assertThat(unsentInEarlierTurn.join()).isGreaterThan(response.length);
+        assertThat(client.socket().getInputStream().readNBytes(Integer.BYTES + response.length))
+                .endsWith(response);
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
     void clientsThatLeaveAtOnceTakeTurnsAndLoseNoRequest(NettyTransport transport) throws IOException {
         List<End> fleet = startWithFleet(transport);
         holdLoopUntilAllSent();

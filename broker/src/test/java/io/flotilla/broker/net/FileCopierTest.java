@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -37,7 +38,8 @@ class FileCopierTest {
     private final Queue<Runnable> blocking = new ArrayDeque<>();
     private final Queue<ChannelPromise> unsent = new ArrayDeque<>();
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
-    private final FileCopier copier = new FileCopier(blocking::add);
+    private Executor turns = Runnable::run;
+    private final FileCopier copier = new FileCopier(blocking::add, step -> turns.execute(step));
     private final EmbeddedChannel channel = new EmbeddedChannel(new SlowSocket(), copier);
     private FileHandle file;
 
@@ -54,6 +56,19 @@ class FileCopierTest {
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         file = new JdkFileSystem().open(Files.write(directory.resolve("segment"), CONTENT), FileSystem.Access.READ);
+    }
+
+    @Test
+    void aChunkWaitsForItsTurn() {
+        Queue<Runnable> waiting = new ArrayDeque<>();
+        turns = waiting::add;
+        channel.writeAndFlush(FileBytes.of(file, 0, 100_000), channel.voidPromise());
+        readFiles();
+        assertThat(written.size()).isZero();
+
+        waiting.remove().run();
+
+        assertThat(written.size()).isEqualTo(100_000);
     }
 
     @Test
