@@ -106,16 +106,32 @@ class BrokerTest {
         Broker broker = start();
         assertThat(broker.ready()).succeedsWithin(PATIENCE);
         broker.shutdown();
-        Path owner = data.resolve("__cluster_metadata-0/partition.metadata");
-        Files.writeString(
-                owner,
-                Files.readString(owner)
-                        .replaceAll("id_crc.*\n", "")
-                        .replace("topic_id: AAAAAAAAAAAAAAAAAAAAAQ", "topic_id: BBBBBBBBBBBBBBBBBBBBBQ"));
+        Path segment = data.resolve("__cluster_metadata-0/00000000000000000000.log");
+        Files.delete(segment);
+        Files.createDirectory(segment);
 
         Broker broken = start();
         assertThat(broken.closed()).succeedsWithin(PATIENCE);
         broken.shutdown();
+    }
+
+    @Test
+    void repairsAWrongTopicIdOfTheClusterMetadata() throws StartException, IOException {
+        Broker broker = start();
+        assertThat(broker.ready()).succeedsWithin(PATIENCE);
+        broker.shutdown();
+        Path owner = data.resolve("__cluster_metadata-0/partition.metadata");
+        String topicId = "topic_id: AAAAAAAAAAAAAAAAAAAAAQ";
+        Files.writeString(
+                owner,
+                Files.readString(owner)
+                        .replaceAll("id_crc.*\n", "")
+                        .replace(topicId, "topic_id: BBBBBBBBBBBBBBBBBBBBBQ"));
+
+        Broker repaired = start();
+        assertThat(repaired.ready()).succeedsWithin(PATIENCE);
+        repaired.shutdown();
+        assertThat(owner).content().contains(topicId);
     }
 
     /** As after a downgrade. It would never be ready, and would register again and again. */

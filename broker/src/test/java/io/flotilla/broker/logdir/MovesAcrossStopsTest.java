@@ -34,7 +34,7 @@ class MovesAcrossStopsTest {
     private static final int MOVER = 2;
     private static final int MOST_STEPS = 200;
     private static final Map<String, String> SMALL_SEGMENTS = Map.of("segment.bytes", "16384");
-    private static final Path NOTE = Path.of("/data/.moves");
+    private static final Path NOTE = Path.of("/data/moves");
     private static final String NOTHING = "0\n0\n";
 
     /** Moves at once, and slowly while moves are slow; the others wait for it then. */
