@@ -66,6 +66,9 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
     /** Decrypted bytes behind the frame that waits for its turn. To append them, the reader would copy that frame. */
     private final List<ByteBuf> behind = new ArrayList<>(0);
 
+    /** The socket failed while a frame waited for its turn. An idle loop would have delivered that frame, so a busy one must too. */
+    private boolean resetBeforeTurn;
+
     private boolean delivering;
     private boolean flushScheduled;
 
@@ -305,7 +308,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        boolean left = !closing;
+        boolean left = !closing || resetBeforeTurn;
         closing = true;
         int bytes = reader.undeliveredBytes();
         if (left && bytes > 0 && admission.isClient() && !loop.turns().mayRun()) {
@@ -342,6 +345,7 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
             return;
         }
         if (cause instanceof IOException) {
+            resetBeforeTurn |= awaitsTurn && !closing;
             abort(new Closed(Closed.Cause.REMOTE, NetworkErrors.describe(cause)));
         } else {
             logThrottle.log(

@@ -74,6 +74,7 @@ class BusyLoopTest extends NettyNetworkFixture {
         };
         handlers.add(recorder);
         Socket socket = dial();
+        socket.setTcpNoDelay(true);
         Await.until("the connection is open", () -> recorder.connection != null);
         return new End(socket, recorder);
     }
@@ -173,6 +174,8 @@ class BusyLoopTest extends NettyNetworkFixture {
             client.send(COSTLY, 0);
             client.send(CHEAP, 1);
             client.send(CHEAP, 2);
+            // Every other client resets its connection, as one does that leaves with unread bytes.
+            client.socket().setSoLinger(fleet.indexOf(client) % 2 == 0, 0);
             client.socket().close();
         }
         releaseLoopAndSetTimer();

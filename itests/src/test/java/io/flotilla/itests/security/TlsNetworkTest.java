@@ -213,6 +213,12 @@ final class TlsNetworkTest {
             CompletableFuture.runAsync(() -> connection.setAdmission(new SlowClient()), connection.loop())
                     .join();
             receivers.add(receiver);
+            connection.send(Unpooled.wrappedBuffer(new byte[2]));
+        }
+        // A sender that closes before it has read its session ticket resets the connection, and TCP drops what it has
+        // not sent.
+        for (End sender : senders) {
+            assertThat(sender.frames.poll(30, SECONDS)).isNotNull();
         }
         byte[] content = new byte[100_000];
         new SplittableRandom(1).nextBytes(content);
@@ -225,7 +231,8 @@ final class TlsNetworkTest {
         }
 
         for (End receiver : receivers) {
-            receiver.closed.get(30, SECONDS);
+            Closed why = receiver.closed.get(30, SECONDS);
+            assertThat(receiver.frames.size()).as(why.toString()).isEqualTo(lengths.length);
             for (int length : lengths) {
                 assertThat(Arrays.equals(receiver.frames.remove(), Arrays.copyOf(content, length)))
                         .isTrue();
