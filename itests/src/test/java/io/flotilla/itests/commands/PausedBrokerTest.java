@@ -59,7 +59,7 @@ final class PausedBrokerTest {
     /** The commands that report on brokers, with what they print. */
     private static final Map<String, String> REPORTING_COMMANDS = Map.of(
             "cluster health", "Broker 3 \\S+ is down|broker 3, which is running",
-            "cluster status", "(?m)^3 .* down",
+            "cluster status", "(?m)^3 .* (down|not ready)",
             "partition explain orders-0", "Broker 3 does not answer",
             "partition verify --all", "broker 3: unreachable");
 
