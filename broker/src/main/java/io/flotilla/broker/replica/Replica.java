@@ -341,7 +341,7 @@ public final class Replica extends ReplicaView {
         void start(String why, boolean keepsFiles);
     }
 
-    /** What to do when the log is to be copied anew from the other replicas. Any thread. */
+    /** Sets the action that re-replicates the log from the other replicas. Any thread. */
     public void onBeginAnew(Recreation action) {
         beginAnew = action;
     }
