@@ -77,7 +77,7 @@ class FlotillaTest extends CommandFixture {
             group list --type queue                  | 'queue' is not allowed; use one of
             group describe g --members --settings    | exclude each other
             group alter g                            | Say what to change
-            group seek g                             | Give exactly one of --to-start, --to-end, --to-time, --to-offset.
+            group seek g                             | Give exactly one of --to-start, --to-end, --to-time, --to-offset, --shift-by.
             group seek g --to-start --to-offset 1    | Give exactly one of
             group seek g --to-offset -1              | --to-offset must be 0 or more
             group seek g --to-time yesterday         | 'yesterday' is not a time; write 2026

@@ -63,6 +63,12 @@ final class GroupSeekCommand implements Runnable {
     private @Nullable Long offset;
 
     @Option(
+            names = "--shift-by",
+            paramLabel = "N",
+            description = "By N offsets from the group's offset, back if N is negative, at most to the start or end.")
+    private @Nullable Long shift;
+
+    @Option(
             names = {"-t", "--topic"},
             paramLabel = "TOPIC",
             split = ",",
@@ -94,19 +100,23 @@ final class GroupSeekCommand implements Runnable {
     public void run() {
         Usage usage = new Usage(spec);
         usage.require(
-                usage.given("--to-time", "--to-offset") + (toStart ? 1 : 0) + (toEnd ? 1 : 0) == 1,
-                "Give exactly one of --to-start, --to-end, --to-time, --to-offset.");
+                usage.given("--to-time", "--to-offset", "--shift-by") + (toStart ? 1 : 0) + (toEnd ? 1 : 0) == 1,
+                "Give exactly one of --to-start, --to-end, --to-time, --to-offset, --shift-by.");
         usage.require(offset == null || offset >= 0, "--to-offset must be 0 or more");
         usage.require(numbers.isEmpty() || !topics.isEmpty(), "--partition needs --topic");
         usage.require(create == null || !topics.isEmpty(), "--create needs --topic");
         usage.require(create == null || !live, "--live needs a group that exists, so omit --create");
+        usage.require(create == null || shift == null, "--shift-by needs a group with offsets, so omit --create");
         GroupPause.Wait wait = waitOption.toWait(spec);
         try (KafkaClient client = cluster.connect()) {
             Group group = new Groups(client).find(id).orElseGet(this::newGroup);
             if (create != null && (create == GroupType.SHARE) != (group.type() == GroupType.SHARE)) {
                 throw new CommandException("group " + id + " exists as a " + group.type() + " group");
             }
-            Seek seek = Seek.plan(client, group, partitions(client, group), position());
+            List<TopicPartition> partitions = partitions(client, group);
+            Seek seek = shift == null
+                    ? Seek.plan(client, group, partitions, position())
+                    : Seek.shift(client, group, partitions, shift);
             if (live) {
                 seek.missingOffsets().ifPresent(spec.commandLine().getErr()::println);
             }
@@ -138,10 +148,15 @@ final class GroupSeekCommand implements Runnable {
                     .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())
                     .toList();
         }
-        if (group.partitions().isEmpty()) {
-            throw new CommandException("group " + id + " has no offsets; name the topics with --topic");
+        List<TopicPartition> known = group.partitions().stream()
+                .filter(progress -> shift == null || progress.offset() != null)
+                .map(Group.Progress::partition)
+                .toList();
+        if (known.isEmpty()) {
+            throw new CommandException("group " + id + " has no offsets"
+                    + (shift == null ? "; name the topics with --topic" : " to shift"));
         }
-        return group.partitions().stream().map(Group.Progress::partition).toList();
+        return known;
     }
 
     private Position position() {

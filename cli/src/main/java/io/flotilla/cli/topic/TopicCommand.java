@@ -18,6 +18,7 @@ import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -78,7 +79,9 @@ public final class TopicCommand implements Runnable {
                             paramLabel = "NAME=VALUE",
                             description =
                                     "Topic configuration, such as retention.ms=7d or segment.bytes=1GiB; may be repeated.")
-                    Map<String, String> configs) {
+                    Map<String, String> configs,
+            @Option(names = "--if-not-exists", description = "Leave a topic that exists as it is, and do not fail.")
+                    boolean ifNotExists) {
         Usage usage = Usage.of(spec, "create");
         usage.requirePositive("--partitions", partitions, Integer.MAX_VALUE);
         usage.requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
@@ -87,8 +90,16 @@ public final class TopicCommand implements Runnable {
         usage.warnOfIgnored(SettingScope.TOPIC, settings.keySet());
         try (KafkaClient client = cluster.connect()) {
             Bulk.forEach(spec, "topics", names.stream().distinct().toList(), name -> {
-                CreateTopicsResponse.Topic created =
-                        new Topics(client).create(name, partitions, replicationFactor, settings);
+                CreateTopicsResponse.Topic created;
+                try {
+                    created = new Topics(client).create(name, partitions, replicationFactor, settings);
+                } catch (ClientException e) {
+                    if (!ifNotExists || e.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+                        throw e;
+                    }
+                    out().println("Topic " + name + " exists; its partitions and settings are unchanged");
+                    return;
+                }
                 out().printf(
                                 "Created topic %s: %s, replication factor %d%n",
                                 name, Amounts.count(created.numPartitions(), "partition"), created.replicationFactor());

@@ -48,6 +48,28 @@ class TopicCommandTest extends CommandFixture {
     }
 
     @Test
+    void ifNotExistsAcceptsAnExistingTopicButNoOtherError() throws IOException {
+        try (FakeKafka kafka = new FakeKafka().topic("orders", 4)) {
+            kafka.on(
+                    ApiKey.CREATE_TOPICS,
+                    CreateTopicsRequest.class,
+                    request -> created(request, ErrorCode.TOPIC_ALREADY_EXISTS, null));
+            assertThat(flotilla("topic", "create", "orders", "-b", kafka.bootstrap()))
+                    .isEqualTo(1);
+            assertThat(flotilla("topic", "create", "orders", "--if-not-exists", "-b", kafka.bootstrap()))
+                    .isZero();
+            assertThat(out()).isEqualTo("Topic orders exists; its partitions and settings are unchanged\n");
+
+            kafka.on(
+                    ApiKey.CREATE_TOPICS,
+                    CreateTopicsRequest.class,
+                    request -> created(request, ErrorCode.INVALID_CONFIG, null));
+            assertThat(flotilla("topic", "create", "orders", "--if-not-exists", "-b", kafka.bootstrap()))
+                    .isEqualTo(1);
+        }
+    }
+
+    @Test
     void topicCreateWarnsOfTwoReplicas() throws IOException {
         try (FakeKafka kafka = new FakeKafka().topic("orders", 4)) {
             kafka.on(

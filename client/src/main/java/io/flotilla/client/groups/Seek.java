@@ -12,6 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -20,27 +24,66 @@ import org.jspecify.annotations.Nullable;
 public final class Seek {
     private final KafkaClient client;
     private final Group group;
-    private final Position to;
     private final SortedMap<TopicPartition, Long> targets;
+
+    /** Computes the targets from the group's state. */
+    private final Function<Group, SortedMap<TopicPartition, Long>> planner;
 
     /** A partition's offset now, or null if the group has none, and afterwards. */
     public record Step(TopicPartition partition, @Nullable Long offset, long newOffset) {}
 
-    private Seek(KafkaClient client, Group group, Position to, SortedMap<TopicPartition, Long> targets) {
+    private Seek(KafkaClient client, Group group, Function<Group, SortedMap<TopicPartition, Long>> planner) {
         this.client = client;
         this.group = group;
-        this.to = to;
-        this.targets = targets;
+        this.planner = planner;
+        this.targets = planner.apply(group);
     }
 
     /** Plans to move a group in some partitions. Fails for an offset that one of them does not have. */
     public static Seek plan(KafkaClient client, Group group, Collection<TopicPartition> partitions, Position to) {
         Offsets offsets = new Offsets(client);
-        SortedMap<TopicPartition, Long> targets = offsets.at(partitions, to);
-        if (to instanceof Position.Offset) {
-            offsets.checkRange(targets);
+        return new Seek(client, group, current -> {
+            SortedMap<TopicPartition, Long> targets = offsets.at(partitions, to);
+            if (to instanceof Position.Offset) {
+                offsets.checkRange(targets);
+            }
+            return targets;
+        });
+    }
+
+    /**
+     * Plans to move a group by a number of offsets, backwards if it is negative, but not beyond the start or end of a partition. Fails for
+     * a partition in which the group has no offset.
+     */
+    public static Seek shift(KafkaClient client, Group group, Collection<TopicPartition> partitions, long by) {
+        Offsets offsets = new Offsets(client);
+        return new Seek(client, group, current -> {
+            SortedMap<TopicPartition, Long> targets = committed(current, partitions);
+            SortedMap<TopicPartition, Long> starts = offsets.at(partitions, new Position.Start());
+            SortedMap<TopicPartition, Long> ends = offsets.at(partitions, new Position.End());
+            // Limits the distance and not the sum, which could overflow.
+            targets.replaceAll((partition, offset) -> offset
+                    + Math.max(
+                            starts.getOrDefault(partition, offset) - offset,
+                            Math.min(by, ends.getOrDefault(partition, offset) - offset)));
+            return targets;
+        });
+    }
+
+    private static SortedMap<TopicPartition, Long> committed(Group group, Collection<TopicPartition> partitions) {
+        SortedSet<TopicPartition> missing = new TreeSet<>(partitions);
+        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+        for (Group.Progress progress : group.partitions()) {
+            Long offset = progress.offset();
+            if (offset != null && missing.remove(progress.partition())) {
+                offsets.put(progress.partition(), offset);
+            }
         }
-        return new Seek(client, group, to, targets);
+        if (!missing.isEmpty()) {
+            throw ClientException.fatal("group " + group.id() + " has no offset to shift in " + missing
+                    + "; choose other partitions with --partition, or seek these to a time or an offset");
+        }
+        return offsets;
     }
 
     public List<Step> steps() {
@@ -81,7 +124,7 @@ public final class Seek {
      */
     public Seek applyLive(GroupPause.Wait wait) {
         return new GroupPause(client, group.id()).during(wait, () -> {
-            Seek current = plan(client, new Groups(client).describe(group.id()), targets.keySet(), to);
+            Seek current = new Seek(client, new Groups(client).describe(group.id()), planner);
             current.commit();
             return current;
         });

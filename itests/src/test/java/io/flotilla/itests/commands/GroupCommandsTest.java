@@ -83,6 +83,23 @@ final class GroupCommandsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"consumer", "share"})
+    void aShiftStaysWithinTheLogAndNeedsAnOffset(String type) {
+        String name = "cli-shift-" + type;
+        createWithRecords(name);
+        cli.out("topic create --if-not-exists " + name + " cli-shift-unread");
+        cli.out("group seek %s --create %s --topic %1$s --to-start".formatted(name, type));
+
+        String shift = "group seek " + name + " --shift-by ";
+        assertThat(cli.out(shift + "2")).containsPattern(name + " +0 +0 +2\n");
+        assertThat(cli.out(shift + "-1")).containsPattern(name + " +0 +2 +1\n");
+        assertThat(cli.out(shift + Long.MAX_VALUE)).containsPattern(name + " +0 +1 +3\n");
+        assertThat(cli.failure(shift + "-1 --topic cli-shift-unread," + name))
+                .contains("no offset to shift in [cli-shift-unread-0");
+        assertThat(cli.out(shift + Long.MIN_VALUE)).containsPattern(name + " +0 +3 +0\n");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     @Tag("full")
     void aGroupIsChangedOnlyOnceItsMembersHaveLeft(String type) {

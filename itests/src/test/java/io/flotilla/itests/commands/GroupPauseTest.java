@@ -49,7 +49,7 @@ final class GroupPauseTest {
             assertThat(cli.out("group resume pausing")).contains("Resumed");
             Await.untilAsserted(() -> assertThat(member.values()).containsExactly("a", "b", "c"));
 
-            assertThat(cli.out("group seek pausing --live --to-offset 2")).containsPattern("pausing +0 +4 +2\n");
+            assertThat(cli.out("group seek pausing --live --shift-by -2")).containsPattern("pausing +0 +4 +2\n");
             Await.untilAsserted(() -> assertThat(member.values()).containsExactly("a", "b", "c", "bad", "c"));
         }
         assertThat(cluster.log(1) + cluster.log(2) + cluster.log(3)).contains("seeks pausing-0 from 4 to 2");
