@@ -46,6 +46,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IFactory;
@@ -96,12 +98,19 @@ public final class Flotilla implements Runnable, Environment {
             List.of(CompletionCommand.class, CommandLine.HelpCommand.class);
 
     private final Map<String, String> variables;
+    private final @Nullable Predicate<String> user;
 
     @Spec
     private CommandSpec spec;
 
-    private Flotilla(Map<String, String> variables) {
+    Flotilla(Map<String, String> variables, @Nullable Predicate<String> user) {
         this.variables = variables;
+        this.user = user;
+    }
+
+    @Override
+    public @Nullable Predicate<String> user() {
+        return user;
     }
 
     @Override
@@ -113,8 +122,8 @@ public final class Flotilla implements Runnable, Environment {
         // System.out encodes by the locale and swallows errors; bytes and UTF-8 do neither.
         OutputStream out = new FileOutputStream(FileDescriptor.out);
         OutputStream err = new FileOutputStream(FileDescriptor.err);
-        System.exit(
-                run(System.getenv(), System.in, out, err, Terminal.shows("stdout"), Terminal.shows("stderr"), args));
+        Flotilla root = new Flotilla(System.getenv(), Terminal.isPresent() ? Terminal::confirm : null);
+        System.exit(root.execute(System.in, out, err, Terminal.shows("stdout"), Terminal.shows("stderr"), args));
     }
 
     /** Runs one command and returns its exit code; the way in for tests too. It sees no profiles, and no variables that choose a cluster. */
@@ -141,8 +150,18 @@ public final class Flotilla implements Runnable, Environment {
             boolean outIsTerminal,
             boolean errIsTerminal,
             String... args) {
+        return new Flotilla(variables, null).execute(in, out, err, outIsTerminal, errIsTerminal, args);
+    }
+
+    int execute(
+            InputStream in,
+            OutputStream out,
+            OutputStream err,
+            boolean outIsTerminal,
+            boolean errIsTerminal,
+            String... args) {
         Output output = new Output(out);
-        CommandLine command = commandLine(subcommandsFor(args), variables, in, output, err);
+        CommandLine command = commandLine(subcommandsFor(args), in, output, err);
         command.setExecutionStrategy(parsed -> {
             // Help has colours, and no text of users.
             Integer helped = CommandLine.executeHelpRequest(parsed);
@@ -164,7 +183,8 @@ public final class Flotilla implements Runnable, Environment {
     /** Returns the tree of all commands on the class path, for documenting them. It has no input and discards its output. */
     public static CommandLine commandTree() {
         OutputStream nowhere = OutputStream.nullOutputStream();
-        return commandLine(SUBCOMMANDS, Map.of(), InputStream.nullInputStream(), new Output(nowhere), nowhere);
+        return new Flotilla(Map.of(), null)
+                .commandLine(SUBCOMMANDS, InputStream.nullInputStream(), new Output(nowhere), nowhere);
     }
 
     /** Only the subcommand that the arguments name, if they do: building all takes longer than a broker needs to start. */
@@ -177,13 +197,8 @@ public final class Flotilla implements Runnable, Environment {
         return SUBCOMMANDS;
     }
 
-    private static CommandLine commandLine(
-            List<Class<?>> subcommands,
-            Map<String, String> variables,
-            InputStream in,
-            Output output,
-            OutputStream err) {
-        CommandLine command = new CommandLine(new Flotilla(variables), new Commands(in, output));
+    private CommandLine commandLine(List<Class<?>> subcommands, InputStream in, Output output, OutputStream err) {
+        CommandLine command = new CommandLine(this, new Commands(in, output));
         // Settings reach only the subcommands that are there already.
         subcommands.forEach(command::addSubcommand);
         command.setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))

@@ -1,7 +1,6 @@
 package io.flotilla.broker.clusterbackup;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.StateTopics;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.ResourceType;
@@ -16,6 +15,7 @@ import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.SavedCluster;
 import io.flotilla.wire.message.SavedOffsets;
+import io.flotilla.wire.names.StateTopics;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

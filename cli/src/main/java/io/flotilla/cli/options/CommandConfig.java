@@ -85,6 +85,12 @@ public final class CommandConfig {
         return Collections.unmodifiableMap(properties);
     }
 
+    /** Returns the name of the profile that this is, or null. */
+    @Nullable
+    String profile() {
+        return profile;
+    }
+
     boolean isProfile() {
         return profile != null;
     }

@@ -5,6 +5,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.ClusterName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,19 @@ public sealed class ConnectionOptions permits BootstrapOption {
             }
             throw e;
         }
+    }
+
+    /** Names the cluster of a client that these options connected. */
+    public ClusterName name(KafkaClient client) {
+        CommandConfig config = config();
+        ClusterName found = ClusterName.of(client);
+        String address = target().origin().equals(DEFAULT_ORIGIN) ? found.address() : target().bootstrap();
+        return new ClusterName(config == null ? null : config.profile(), found.id(), address);
+    }
+
+    /** Returns the confirmation for a loss in that cluster. */
+    public Confirmation confirmation(KafkaClient client) {
+        return new Confirmation(spec, () -> "cluster " + name(client));
     }
 
     /** Whether an option, a variable or a profile names brokers, and none of them belongs to this local cluster. */

@@ -9,6 +9,7 @@ import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.names.StateTopics;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -16,10 +17,6 @@ import org.jspecify.annotations.NullMarked;
 /** Which topics get {@link DeletionProtection}. */
 @NullMarked
 public final class ProtectionRules {
-    /** Kafka Streams gives these topics endless retention and trims them itself, so protection would fill the disks. */
-    private static final List<String> REPARTITION_SUFFIXES =
-            List.of("-repartition", "-subscription-registration-topic", "-subscription-response-topic");
-
     private ProtectionRules() {}
 
     /** Throws {@link Refusal} if the settings of a topic or broker name protection before every broker enforces it. */
@@ -32,14 +29,14 @@ public final class ProtectionRules {
         }
     }
 
-    /** Adds the cluster's default to the settings of a new topic. */
+    /** Adds the cluster's default to the settings of a new topic. It would fill the disks with the topics that Kafka Streams purges. */
     public static void addDefault(
             String topic, Map<String, String> configs, ConfigLayers layers, FeatureLevels features) {
         if (layers.value(BrokerProperties.DEFAULT_DELETION_PROTECTION)
                 && features.allows(FormatGate.DELETION_PROTECTION)
                 && !configs.containsKey(DeletionProtection.NAME)
                 && !TopicNames.isInternal(topic)
-                && REPARTITION_SUFFIXES.stream().noneMatch(topic::endsWith)) {
+                && !StateTopics.isPurgedByStreams(topic)) {
             configs.put(DeletionProtection.NAME, "true");
             if (features.allows(FormatGate.SETTINGS_OF_FORMAT_6)) {
                 ImplicitSettings.add(configs, List.of(DeletionProtection.NAME));

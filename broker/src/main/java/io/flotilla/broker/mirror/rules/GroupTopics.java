@@ -1,6 +1,6 @@
 package io.flotilla.broker.mirror.rules;
 
-import io.flotilla.broker.metadata.StateTopics;
+import io.flotilla.wire.names.StateTopics;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.flotilla.client.mirror.back;
 
+import io.flotilla.wire.names.StateTopics;
 import java.util.UUID;
 
 /**
@@ -13,6 +14,6 @@ import java.util.UUID;
 record ReturnTopic(String name, UUID id, boolean compacted, boolean keepsTimestamps, int maxBatchBytes) {
     /** Kafka Streams deletes the records of such a topic once it has processed them, so Kafka does not need the deleted ones. */
     boolean isRepartition() {
-        return name.endsWith("-repartition");
+        return StateTopics.isPurgedByStreams(name);
     }
 }
