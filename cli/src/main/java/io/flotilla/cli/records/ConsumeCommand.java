@@ -19,6 +19,7 @@ import io.flotilla.client.groups.GroupMember;
 import io.flotilla.client.groups.GroupReader;
 import io.flotilla.client.groups.ShareMember;
 import io.flotilla.client.records.Fetcher;
+import io.flotilla.client.records.Outcome;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.record.Record;
@@ -155,6 +156,10 @@ public final class ConsumeCommand implements Runnable {
 
     private List<String> topics;
     private RecordFormat.Part format;
+
+    /** Of the record that is being printed; known only with --json. */
+    private Outcome outcome = Outcome.COMMITTED;
+
     private boolean reachedEnd;
     private OutputStream out;
     private volatile boolean stopping;
@@ -242,7 +247,8 @@ public final class ConsumeCommand implements Runnable {
             UnaryOperator<RecordFormat.Part> shown =
                     spec.commandLine().getOut() instanceof TerminalWriter ? RecordFormat::escaping : part -> part;
             format = json
-                    ? shown.apply((from, record, to) -> RecordJson.write(from, record, decoding, headerMap, to))
+                    ? shown.apply(
+                            (from, record, to) -> RecordJson.write(from, record, outcome, decoding, headerMap, to))
                     : new RecordFormat(pattern, shown, decoding)::write;
         } catch (IllegalArgumentException e) {
             usage.require(false, "--format: " + e.getMessage());
@@ -273,7 +279,7 @@ public final class ConsumeCommand implements Runnable {
             member.ensureJoined();
             lastPrinted = System.nanoTime();
             while (goOn()) {
-                member.poll(this::print);
+                member.poll(printer());
                 flush();
                 answered();
             }
@@ -318,9 +324,9 @@ public final class ConsumeCommand implements Runnable {
         boolean isOffsetGood = offset == null;
         while (goOn() && !fetcher.isDone()) {
             if (isOffsetGood) {
-                fetcher.pollNearest(this::print, this::warn);
+                fetcher.pollNearest(printer(), this::warn);
             } else {
-                fetcher.poll(this::print, this::warn);
+                fetcher.poll(printer(), this::warn);
                 isOffsetGood = true;
             }
             flush();
@@ -333,6 +339,14 @@ public final class ConsumeCommand implements Runnable {
         boolean timedOut =
                 timeoutMs != null && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastPrinted) >= timeoutMs;
         return !stopping && !timedOut && (maxMessages == null || printed < maxMessages);
+    }
+
+    private Fetcher.RecordHandler printer() {
+        Fetcher.OutcomeHandler marking = (from, record, itsOutcome) -> {
+            outcome = itsOutcome;
+            return print(from, record);
+        };
+        return json ? marking : this::print;
     }
 
     private boolean print(TopicPartition fromPartition, Record record) {

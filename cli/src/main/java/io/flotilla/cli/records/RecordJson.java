@@ -11,6 +11,7 @@ import io.flotilla.cli.output.Json;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Outcome;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
@@ -52,13 +53,21 @@ final class RecordJson {
     }
 
     static void write(
-            TopicPartition partition, Record record, @Nullable Decoding decoding, boolean headerMap, OutputStream out)
+            TopicPartition partition,
+            Record record,
+            Outcome outcome,
+            @Nullable Decoding decoding,
+            boolean headerMap,
+            OutputStream out)
             throws IOException {
         Map<String, @Nullable Object> fields = Json.object(
                 "topic", partition.topic(),
                 "partition", partition.partition(),
                 "offset", record.offset(),
                 "timestamp", record.timestamp());
+        if (outcome != Outcome.COMMITTED) {
+            fields.put(Outcome.FIELD, outcome.mark());
+        }
         put(fields, "key", record.key(), decoding == null ? null : decoding.decode(partition, record, true));
         put(fields, "value", record.value(), decoding == null ? null : decoding.decode(partition, record, false));
         List<Map<String, @Nullable Object>> headers = new ArrayList<>();

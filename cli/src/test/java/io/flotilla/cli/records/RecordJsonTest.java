@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Outcome;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.Unpooled;
@@ -32,6 +33,7 @@ class RecordJsonTest {
             RecordJson.write(
                     new TopicPartition("t", 3),
                     new Record(7, i, Unpooled.wrappedBuffer(key), Unpooled.wrappedBuffer(value), headers),
+                    Outcome.COMMITTED,
                     null,
                     false,
                     out);

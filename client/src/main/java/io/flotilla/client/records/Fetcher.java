@@ -14,6 +14,8 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.RecordBatch;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,10 @@ public final class Fetcher {
     private final List<String> topics;
     private final Isolation isolation;
     private final SortedMap<TopicPartition, Long> positions = new TreeMap<>();
+
+    /** The partitions whose last fetch for an {@link OutcomeHandler} read at or above the last stable offset. */
+    private final Set<TopicPartition> unstable = new HashSet<>();
+
     private Map<TopicPartition, Long> ends = Map.of();
     private TopicDirectory directory;
     private int lastLeader = -1;
@@ -45,6 +51,17 @@ public final class Fetcher {
     @FunctionalInterface
     public interface RecordHandler {
         boolean handle(TopicPartition partition, Record record);
+    }
+
+    /** A handler that also learns what became of each record's transaction. */
+    @FunctionalInterface
+    public interface OutcomeHandler extends RecordHandler {
+        boolean handle(TopicPartition partition, Record record, Outcome outcome);
+
+        @Override
+        default boolean handle(TopicPartition partition, Record record) {
+            return handle(partition, record, Outcome.COMMITTED);
+        }
     }
 
     public Fetcher(KafkaClient client, List<String> topics, Isolation isolation) {
@@ -100,7 +117,7 @@ public final class Fetcher {
         }
         Map<TopicPartition, FetchResponse.Partition> fetched = client.retrying(() -> {
             try {
-                return fetch(warnings);
+                return fetch(handler instanceof OutcomeHandler && isolation == Isolation.READ_UNCOMMITTED, warnings);
             } catch (ClientException e) {
                 if (e.retriable()) {
                     directory = TopicDirectory.of(client, topics);
@@ -155,18 +172,48 @@ public final class Fetcher {
         return ends.getOrDefault(partition, Long.MAX_VALUE);
     }
 
-    private Map<TopicPartition, FetchResponse.Partition> fetch(Consumer<String> warnings) {
-        String doing = "reading " + String.join(", ", topics);
+    private Map<TopicPartition, FetchResponse.Partition> fetch(boolean withOutcomes, Consumer<String> warnings) {
         SortedMap<Integer, List<TopicPartition>> byLeader = directory.byLeader(unfinished());
         if (byLeader.isEmpty()) {
-            throw ClientException.fatal(doing + ": it was re-created without the partitions " + unfinished());
+            throw ClientException.fatal(doing() + ": it was re-created without the partitions " + unfinished());
         }
         SortedMap<Integer, List<TopicPartition>> next = byLeader.tailMap(lastLeader + 1);
         lastLeader = next.isEmpty() ? byLeader.firstKey() : next.firstKey();
         int waitMs = WAIT_MS / byLeader.size();
-        FetchResponse response =
-                client.call(lastLeader, request(byLeader.get(lastLeader), waitMs), waitMs + client.timeoutMs());
-        ClientException.check(response.errorCode(), doing, null);
+        List<TopicPartition> partitions = byLeader.get(lastLeader);
+        return withOutcomes
+                ? fetchWithOutcomes(partitions, waitMs, warnings)
+                : fetch(partitions, isolation, waitMs, warnings);
+    }
+
+    /** Brokers name aborted transactions only to read_committed readers, so this reads uncommitted only what those cannot see. */
+    private Map<TopicPartition, FetchResponse.Partition> fetchWithOutcomes(
+            List<TopicPartition> partitions, int waitMs, Consumer<String> warnings) {
+        boolean mayHaveMore = unstable.removeAll(Set.copyOf(partitions));
+        Map<TopicPartition, FetchResponse.Partition> fetched =
+                fetch(partitions, Isolation.READ_COMMITTED, mayHaveMore ? 0 : waitMs, warnings);
+        List<TopicPartition> hidden = fetched.keySet().stream()
+                .filter(partition -> positions.get(partition)
+                                >= fetched.get(partition).lastStableOffset()
+                        && positions.get(partition) < fetched.get(partition).highWatermark())
+                .toList();
+        if (!hidden.isEmpty()) {
+            fetched.putAll(fetch(hidden, Isolation.READ_UNCOMMITTED, waitMs, warnings));
+            unstable.addAll(hidden);
+        }
+        return fetched;
+    }
+
+    private String doing() {
+        return "reading " + String.join(", ", topics);
+    }
+
+    private Map<TopicPartition, FetchResponse.Partition> fetch(
+            List<TopicPartition> partitions, Isolation level, int waitMs, Consumer<String> warnings) {
+        FetchRequest request = new FetchLimits(level, waitMs, MAX_BYTES, PARTITION_BYTES)
+                .request(partitions, positions::get, directory::id);
+        FetchResponse response = client.call(lastLeader, request, waitMs + client.timeoutMs());
+        ClientException.check(response.errorCode(), doing(), null);
         Map<TopicPartition, FetchResponse.Partition> fetched = new LinkedHashMap<>();
         for (FetchResponse.Topic topic : response.responses()) {
             String name = directory.name(topic.topic(), topic.topicId());
@@ -215,18 +262,20 @@ public final class Fetcher {
         client.check(fetched.errorCode(), "reading " + partition, outage, Operation.READ.onTopic(partition.topic()));
     }
 
-    private FetchRequest request(List<TopicPartition> partitions, int waitMs) {
-        return new FetchLimits(isolation, waitMs, MAX_BYTES, PARTITION_BYTES)
-                .request(partitions, positions::get, directory::id);
-    }
-
     private boolean deliver(TopicPartition partition, FetchResponse.Partition fetched, RecordHandler handler) {
         // Brokers name aborted transactions only to read_committed readers.
         AbortedBatches aborted = new AbortedBatches(fetched);
+        UnstableOutcomes outcomes = unstable.contains(partition)
+                ? new UnstableOutcomes(new PartitionReader(client, directory, partition), fetched)
+                : null;
         return FetchedBatches.forEach(partition, fetched.records(), batch -> {
-            boolean wanted = aborted.hides(batch) == abortedOnly && !batch.isControl();
-            boolean goOn = !wanted
-                    || FetchedBatches.forEachRecord(partition, batch, record -> deliver(partition, record, handler));
+            boolean isAborted = aborted.hides(batch);
+            boolean goOn = true;
+            if (!batch.isControl() && (isAborted == abortedOnly || isolation == Isolation.READ_UNCOMMITTED)) {
+                Outcome outcome = isAborted ? Outcome.ABORTED : outcomeOf(batch, outcomes);
+                goOn = FetchedBatches.forEachRecord(
+                        partition, batch, record -> deliver(partition, record, outcome, handler));
+            }
             if (goOn) {
                 positions.merge(partition, Math.min(batch.nextOffset(), end(partition)), Math::max);
             }
@@ -234,12 +283,21 @@ public final class Fetcher {
         });
     }
 
+    /** @param outcomes null below the last stable offset */
+    private static Outcome outcomeOf(RecordBatch batch, UnstableOutcomes outcomes) {
+        return outcomes == null || !batch.isTransactional()
+                ? Outcome.COMMITTED
+                : outcomes.of(batch.producerId(), batch.baseOffset());
+    }
+
     /** Passes on what lies at or after the position; a batch may begin before it. */
-    private boolean deliver(TopicPartition partition, Record record, RecordHandler handler) {
+    private boolean deliver(TopicPartition partition, Record record, Outcome outcome, RecordHandler handler) {
         if (record.offset() < positions.get(partition) || record.offset() >= end(partition)) {
             return true;
         }
-        boolean goOn = handler.handle(partition, record);
+        boolean goOn = handler instanceof OutcomeHandler full
+                ? full.handle(partition, record, outcome)
+                : handler.handle(partition, record);
         positions.put(partition, record.offset() + 1);
         return goOn;
     }

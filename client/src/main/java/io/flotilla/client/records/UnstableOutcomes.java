@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class UnstableOutcomes {
     private static final int MAX_FETCHES = 8;
 
-    private final WindowReader reader;
+    private final PartitionReader reader;
 
     /** By producer id and offset. Holds every marker between the first fetch's offset and {@link #next}. */
     private final Map<Long, NavigableMap<Long, Outcome>> markers = new HashMap<>();
@@ -36,7 +36,7 @@ final class UnstableOutcomes {
     private long end;
     private int fetches;
 
-    UnstableOutcomes(WindowReader reader, FetchResponse.Partition first) {
+    UnstableOutcomes(PartitionReader reader, FetchResponse.Partition first) {
         this.reader = reader;
         note(first);
     }
@@ -54,7 +54,7 @@ final class UnstableOutcomes {
                 marked = marked(producerId, offset);
             }
         } catch (ClientException e) {
-            if (!e.retriable()) {
+            if (e.isDenial()) {
                 throw e;
             }
             // Each further record would wait for the same failure.

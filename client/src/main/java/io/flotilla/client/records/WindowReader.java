@@ -2,7 +2,6 @@ package io.flotilla.client.records;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.ClippedFrame;
 import io.flotilla.client.connection.KafkaClient;
@@ -10,7 +9,6 @@ import io.flotilla.client.topics.StoreOutage;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.fetched.AbortedBatches;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.record.BatchFault;
 import io.flotilla.wire.record.Compression;
@@ -23,7 +21,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -72,49 +69,11 @@ record WindowReader(
         return new Walk(from, from, to, visitor).run().reached();
     }
 
-    /** Fetches what is there now, also of open transactions. */
-    FetchResponse.Partition fetchAhead(long offset) {
-        return fetch(offset, Isolation.READ_UNCOMMITTED, 0, RecordBrowser.MAX_FETCH_BYTES);
-    }
-
-    /** Of a batch above {@link RecordBrowser#MAX_BATCH_BYTES}, which may be clipped, only the header is valid. */
-    void forEachBatch(FetchResponse.Partition fetched, Predicate<RecordBatch> visitor) {
-        ByteBuf records = fetched.records();
-        if (records != null && records.readableBytes() > RecordBrowser.MAX_BATCH_BYTES) {
-            boolean unused = visitor.test(new RecordBatch().wrap(records, records.readerIndex()));
-        } else {
-            FetchedBatches.forEach(partition, records, visitor);
-        }
-    }
-
-    private FetchResponse.Partition fetch(long offset, Isolation isolation, int waitMs, int bytes) {
-        FetchRequest request = new FetchLimits(isolation, waitMs, bytes, bytes)
-                .request(List.of(partition), only -> offset, directory::id);
-        int maxBytes = RecordBrowser.MAX_BATCH_BYTES + ClippedFrame.HEAD_BYTES;
-        FetchResponse response =
-                client.callClipped(directory.leader(partition), request, FetchResponse.class, maxBytes);
-        String doing = "reading " + partition;
-        ClientException.check(response.errorCode(), doing, null);
-        if (response.responses().isEmpty()) {
-            throw ClientException.of(ErrorCode.REQUEST_TIMED_OUT, doing, "a quota delays this user");
-        }
-        FetchResponse.Partition fetched =
-                response.responses().get(0).partitions().get(0);
-        if (fetched.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
-            // Retention was faster. The next page begins at the new start.
-            throw ClientException.of(ErrorCode.OFFSET_NOT_AVAILABLE, doing, "offset " + offset + " was just deleted");
-        }
-        String outage = fetched.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
-                ? StoreOutage.explain(client, directory, partition, offset).orElse(null)
-                : null;
-        client.check(fetched.errorCode(), doing, outage, Operation.READ.onTopic(partition.topic()));
-        return fetched;
-    }
-
     /** The progress through one response. */
     private final class Walk {
         private final RecordMatcher matcher = new RecordMatcher(partition, query);
         private final Deque<Supplier<Found>> found = new ArrayDeque<>();
+        private final PartitionReader reader = new PartitionReader(client, directory, partition);
         private final long from;
         private final long to;
         private final RecordScan.@Nullable Visitor visitor;
@@ -145,13 +104,13 @@ record WindowReader(
             this.reached = from;
             // Brokers name the aborted transactions only to read_committed readers, and still send their records.
             Isolation isolation = from < stable ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
-            this.fetched = fetch(from, isolation, Math.min(WAIT_MS, client.timeoutMs() / 2), fetchBytes);
+            this.fetched = reader.fetch(from, isolation, Math.min(WAIT_MS, client.timeoutMs() / 2), fetchBytes);
             this.aborted = new AbortedBatches(fetched);
-            this.unstable = from < stable ? null : new UnstableOutcomes(WindowReader.this, fetched);
+            this.unstable = from < stable ? null : new UnstableOutcomes(reader, fetched);
         }
 
         Window run() {
-            forEachBatch(fetched, this::visit);
+            reader.forEachBatch(fetched, this::visit);
             if (reached == from && stoppedAt < 0) {
                 // Taking this for a gap would skip records.
                 throw ClientException.of(

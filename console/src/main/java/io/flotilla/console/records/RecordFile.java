@@ -18,7 +18,6 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +83,7 @@ record RecordFile(boolean csv, String topic, Decoder decoder) {
     }
 
     String line(int partition, Record record, Outcome outcome) {
-        String transaction = outcome == Outcome.COMMITTED ? "" : outcome.name().toLowerCase(Locale.ROOT);
+        String transaction = outcome.mark();
         Text key = key(record);
         Text value = value(record);
         if (csv) {
@@ -113,7 +112,7 @@ record RecordFile(boolean csv, String topic, Decoder decoder) {
                     out.writeNumberField("offset", record.offset());
                     out.writeNumberField("timestamp", record.timestamp());
                     if (!transaction.isEmpty()) {
-                        out.writeStringField("transaction", transaction);
+                        out.writeStringField(Outcome.FIELD, transaction);
                     }
                     writePart("key", record.key(), key, out);
                     writePart("value", record.value(), value, out);
