@@ -1,4 +1,4 @@
-# A group coordinator asks a partition's leader how far committed offsets are behind, for its metrics. Format version 3.
+# A group coordinator asks a partition's leader how far committed offsets are behind. Format version 3.
 api 32035 MeasureLag versions 0 flexible 0+
 
 request
@@ -8,6 +8,9 @@ request
     offset          int64
     wantsTimestamp  bool          # costs a read of the batch at the offset
     shareGroup      string tag 0  # whose start offset this is, or empty
+    sinceMs         int64 = -1 tag 1  # instead of an offset: the group has no commit, and has read the partition since this time
+    knownOffset     int64 = -1 tag 2  # firstOffset of an earlier answer, where the search resumes
+    knownTimestamp  int64 = -1 tag 3  # of the record there, if that was stable
 
 response
   errorCode  int16
@@ -22,3 +25,8 @@ response
       locksFull          bool
       retentionTooShort  bool
       expiredLocks       int64 tag 0
+    extent          Extent tag 1  # brokers up to 0.5.0 leave it out
+      firstOffset   int64  = -1   # no record to read lies between the position and it; -1 if the position is unknown
+      startOffset   int64  = -1
+      stableOffset  int64  = -1
+      endOffset     int64  = -1   # the high watermark

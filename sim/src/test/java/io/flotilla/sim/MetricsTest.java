@@ -166,14 +166,14 @@ class MetricsTest {
     }
 
     @Test
-    void aTransactionMarkerHasNoAge() throws IOException {
+    void aTransactionMarkerIsNoLag() throws IOException {
         start(Map.of(), 4);
         assertThat(producer.init()).isEqualTo(ErrorCode.NONE);
         assertThat(cluster.await(producer.produce(4, 12, 0))).isEqualTo(ErrorCode.NONE);
         assertThat(producer.end(5, true)).isEqualTo(ErrorCode.NONE);
         commit("g", 1);
         cluster.run(5_000);
-        assertThat(scrape(2)).containsEntry(LAG_RECORDS, 1L).containsEntry(LAG_SECONDS, 0L);
+        assertThat(scrape(2)).containsEntry(LAG_RECORDS, 0L).containsEntry(LAG_SECONDS, 0L);
         produce(4, nowMs() - 60_000);
         assertThat(scrape(2)).containsEntry(LAG_RECORDS, 3L).containsEntry(LAG_SECONDS, 61L);
     }

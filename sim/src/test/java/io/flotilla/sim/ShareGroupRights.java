@@ -12,6 +12,7 @@ import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeExpiredRequest;
 import io.flotilla.wire.message.DescribeGroupPauseRequest;
+import io.flotilla.wire.message.DescribeLagRequest;
 import io.flotilla.wire.message.DescribeQueueRequest;
 import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
 import io.flotilla.wire.message.ShareGroupDescribeRequest;
@@ -44,6 +45,10 @@ final class ShareGroupRights {
                         group(DESCRIBE),
                         topic(DESCRIBE)),
                 row("DescribeQueue", (topic, version) -> new DescribeQueueRequest("idle-queue"), group(DESCRIBE)),
+                row(
+                        "DescribeLag",
+                        (topic, version) -> new DescribeLagRequest(List.of("idle-queue"), ""),
+                        group(DESCRIBE)),
                 row("DescribeExpired", (topic, version) -> new DescribeExpiredRequest("idle-queue"), group(DESCRIBE)),
                 row(
                         "DescribeGroupPause",

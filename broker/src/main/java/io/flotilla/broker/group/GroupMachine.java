@@ -237,6 +237,15 @@ public final class GroupMachine implements CoordinatorMachine {
         return Outcome.read(offsets.fetchAll(groupId, requireStable));
     }
 
+    /**
+     * The topics of which a group reads every partition, and since when, in milliseconds since the epoch: its last assignment, or once its
+     * members have left, its oldest commit in the topic. {@link Long#MAX_VALUE} stands for an unknown time.
+     */
+    public Map<String, Long> subscribedSince(String groupId) {
+        Group group = Objects.requireNonNullElseGet(groups.get(groupId), () -> new Group(groupId));
+        return Subscribed.since(group, ids.typeOf(groupId), offsets.fetchAll(groupId, false));
+    }
+
     /** Deletes offsets of partitions that no member reads. */
     public Outcome<EachResult> deleteOffsets(String groupId, List<TopicPartition> partitions) {
         return offsets.delete(groupId, partitions);

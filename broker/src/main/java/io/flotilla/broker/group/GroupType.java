@@ -40,8 +40,8 @@ public interface GroupType {
 
     boolean hasMembers(String groupId);
 
-    /** Returns when a group without members lost its last one, in milliseconds since the epoch; 0 if unknown. */
-    long emptySince(String groupId);
+    /** Returns when the assignment last changed, as it does when the last member leaves, in milliseconds since the epoch; 0 if unknown. */
+    long assignedAt(String groupId);
 
     /** Returns the tombstones that remove the group, apart from its offsets. */
     List<MachineRecord> tombstones(String groupId);

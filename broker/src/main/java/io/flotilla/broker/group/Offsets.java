@@ -222,7 +222,7 @@ final class Offsets {
         Group group = Objects.requireNonNullElseGet(groups.get(groupId), () -> new Group(groupId));
         GroupType type = ids.typeOf(groupId);
         boolean hasMembers = type == null ? !group.members().isEmpty() : type.hasMembers(groupId);
-        long emptySince = type == null ? group.stateTimestamp() : type.emptySince(groupId);
+        long emptySince = type == null ? group.stateTimestamp() : type.assignedAt(groupId);
         long lastUsedMs = hasMembers || hasPending(group) || pauses.isRequested(groupId)
                 ? GroupActivity.IN_USE
                 : Math.max(emptySince, group.offsets.lastCommitMs());
@@ -310,7 +310,7 @@ final class Offsets {
         if (type != null) {
             return type.hasMembers(group.id)
                     ? forgetExpired(group, type.subscribedTopics(group.id), Group.NO_TIMESTAMP)
-                    : forgetExpired(group, Set.of(), type.emptySince(group.id));
+                    : forgetExpired(group, Set.of(), type.assignedAt(group.id));
         }
         boolean simple = group.protocolType == null;
         boolean empty = group.state() == GroupState.EMPTY;

@@ -1,7 +1,7 @@
 package io.flotilla.broker.lag;
 
 /**
- * A group's progress in a partition that exists: its committed offset, or a share group's start offset.
+ * A group's progress in a partition that exists: its committed offset, a share group's start offset, or the lack of a commit.
  *
  * @param finished offsets after the position that a share group has finished already; 0 for other groups
  */

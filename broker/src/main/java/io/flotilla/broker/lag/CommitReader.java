@@ -13,6 +13,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.sharestate.ShareOffsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +23,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the progress of the groups that this broker coordinates. Thread-safe. */
 public final class CommitReader {
@@ -134,34 +137,49 @@ public final class CommitReader {
             if (group.type().equals(SHARE)) {
                 shareGroups.add(group.groupId());
             } else {
-                machine.fetchAll(group.groupId(), false)
-                        .response()
-                        .forEach((topic, offsets) -> add(group.groupId(), topic, offsets, partitions, commits));
+                var offsets = machine.fetchAll(group.groupId(), false).response();
+                Map<String, Long> subscribed = machine.subscribedSince(group.groupId());
+                Stream.concat(offsets.keySet().stream(), subscribed.keySet().stream())
+                        .distinct()
+                        .forEach(topic -> add(
+                                group.groupId(),
+                                topic,
+                                offsets.getOrDefault(topic, Collections.emptySortedMap()),
+                                subscribed.get(topic),
+                                partitions,
+                                commits));
             }
         }
         return Outcome.read(new Coordinated(commits, shareGroups));
     }
 
+    /** @param sinceMs since when the group has read all of the topic; null if it reads only where it commits */
     private void add(
             String group,
             String topicName,
             Map<Integer, CommittedOffset> offsets,
+            @Nullable Long sinceMs,
             Predicate<PartitionId> partitions,
             List<Commit> commits) {
         TopicInfo topic = metadata.image().topic(topicName);
         if (topic == null) {
             return;
         }
-        offsets.forEach((partition, committed) -> {
+        Iterable<Integer> numbers = sinceMs == null
+                ? offsets.keySet()
+                : IntStream.range(0, topic.partitions()).boxed().toList();
+        for (int partition : numbers) {
             PartitionId id = new PartitionId(topic.id(), partition);
-            if (partitions.test(id)
-                    && committed.offset() >= 0
-                    && committed.isFor(topic.id())
-                    && topic.hasPartition(partition)) {
-                Position position = new Position(id, committed.offset());
-                commits.add(new Commit(group, topicName, position, 0));
+            if (!topic.hasPartition(partition) || !partitions.test(id)) {
+                continue;
             }
-        });
+            CommittedOffset committed = offsets.get(partition);
+            if (committed != null && committed.offset() >= 0 && committed.isFor(topic.id())) {
+                commits.add(new Commit(group, topicName, new Position(id, committed.offset()), 0));
+            } else if (sinceMs != null) {
+                commits.add(new Commit(group, topicName, Position.uncommitted(id, sinceMs), 0));
+            }
+        }
     }
 
     /** Reads any share group, whoever coordinates it. Fails while its state is unavailable. */
@@ -171,7 +189,7 @@ public final class CommitReader {
             positions.forEach((partition, state) -> {
                 TopicInfo topic = metadata.image().topic(partition.topicId());
                 if (topic != null && state.startOffset() >= 0) {
-                    Position position = new Position(partition, state.startOffset(), group);
+                    Position position = new Position(partition, state.startOffset(), -1, group);
                     commits.add(new Commit(group, topic.name(), position, state.finishedCount()));
                 }
             });

@@ -30,15 +30,15 @@ public final class GroupLag implements SeriesSource {
     /** A lag has two series, so groups without members get a tenth of a scrape ahead of the topics. */
     private static final int SERIES_PER_RECENT_LAG = 20;
 
-    private static final Family RECORDS = Family.gauge(
-            "flotilla_group_lag_records", "Offsets from the committed ones to the high watermarks", "group", "topic");
+    private static final Family RECORDS =
+            Family.gauge("flotilla_group_lag_records", "Records that the group has yet to read", "group", "topic");
     private static final Family SECONDS = Family.gauge(
-            "flotilla_group_lag_seconds", "Age of the oldest batch that the group has not committed", "group", "topic");
+            "flotilla_group_lag_seconds", "Age of the oldest record that the group has yet to read", "group", "topic");
     private static final Family SHARE_RECORDS = Family.gauge(
             "flotilla_share_group_records", "A share group's unfinished records", "group", "topic", "state");
     private static final Family PARTITION_RECORDS = Family.gauge(
             "flotilla_group_partition_lag_records",
-            "Offsets from the committed one to the high watermark",
+            "Records that the group has yet to read in the partition",
             "group",
             "topic",
             "partition");

@@ -1,6 +1,7 @@
 package io.flotilla.broker.lag;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.model.PartitionId;
@@ -25,12 +26,17 @@ public final class LagProbe {
     /** Bounds the batches that a leader holds in memory for one request. */
     private static final int POSITIONS_PER_REQUEST = 64;
 
+    /** A command gets what the other leaders have answered by then. */
+    private static final long COMMAND_TIMEOUT_MS = 3_000;
+
+    private static final Lag NOT_MEASURED = Lag.builder().build();
+
     private final ClusterView view;
     private final LeaderTable leaders;
     private final ControllerClient brokers;
     private final EventLoop loop;
 
-    /** The last result. It knows the timestamps of positions that have not moved, so a stalled group costs no reads. */
+    /** The last result. It knows the first unread records of positions that have not moved, so a stalled group costs no reads. */
     private Map<Position, Lag> previous = Map.of();
 
     public LagProbe(ClusterView view, LeaderTable leaders, ControllerClient brokers, EventLoop loop) {
@@ -42,16 +48,21 @@ public final class LagProbe {
 
     /** Completes on the loop and never fails; the result lacks the positions for which no leader answered. */
     CompletableFuture<Map<Position, Lag>> measure(Set<Position> positions) {
-        return askLeaders(positions, true).thenApply(lags -> {
+        Map<Position, Lag> lags = new HashMap<>();
+        return askLeaders(positions, true, lags).thenApply(done -> {
             previous = lags;
             return lags;
         });
     }
 
-    /** Like {@link #measure}, but from any thread and any number at a time. */
+    /** Like {@link #measure}, but from any thread and any number at a time, and it waits only briefly. */
     CompletableFuture<Map<Position, Lag>> measureOnce(List<Position> positions) {
+        Map<Position, Lag> lags = new HashMap<>();
         return CompletableFuture.completedFuture(new LinkedHashSet<>(positions))
-                .thenComposeAsync(distinct -> askLeaders(distinct, true), loop);
+                .thenComposeAsync(
+                        distinct -> Futures.orElse(askLeaders(distinct, true, lags), lags, loop, COMMAND_TIMEOUT_MS),
+                        loop)
+                .thenApplyAsync(HashMap::new, loop);
     }
 
     /** Returns the high watermarks of those partitions whose leaders answer. Any thread, any number at a time; reads no log. */
@@ -59,7 +70,7 @@ public final class LagProbe {
         Set<Position> starts = new LinkedHashSet<>();
         partitions.forEach(partition -> starts.add(new Position(partition, 0)));
         return CompletableFuture.completedFuture(starts)
-                .thenComposeAsync(positions -> askLeaders(positions, false), loop)
+                .thenComposeAsync(positions -> askLeaders(positions, false, new HashMap<>()), loop)
                 .thenApply(lags -> {
                     Map<PartitionId, Long> ends = new HashMap<>();
                     lags.forEach((start, lag) -> ends.put(start.partition(), lag.records()));
@@ -67,8 +78,8 @@ public final class LagProbe {
                 });
     }
 
-    private CompletableFuture<Map<Position, Lag>> askLeaders(Set<Position> positions, boolean timestamps) {
-        Map<Position, Lag> lags = new HashMap<>();
+    private CompletableFuture<Map<Position, Lag>> askLeaders(
+            Set<Position> positions, boolean timestamps, Map<Position, Lag> lags) {
         CompletableFuture<?>[] answers = byLeader(positions).entrySet().stream()
                 .map(led -> ask(led.getKey(), led.getValue(), 0, timestamps, lags))
                 .toArray(CompletableFuture[]::new);
@@ -111,28 +122,28 @@ public final class LagProbe {
     }
 
     private MeasureLagRequest.Position question(Position position, boolean timestamps) {
+        Lag known = previous.getOrDefault(position, NOT_MEASURED);
+        // The record of an open transaction may yet be aborted.
+        boolean stable = known.extent().firstOffset() < known.extent().stableOffset();
         return new MeasureLagRequest.Position(
                 position.partition().topicId(),
                 position.partition().partition(),
-                position.offset(),
-                timestamps && knownTimestamp(position) < 0,
-                position.shareGroup());
+                // A leader of an older release ignores sinceMs, and finds no lag here.
+                position.isCommitted() ? position.offset() : Long.MAX_VALUE,
+                timestamps,
+                position.shareGroup(),
+                position.sinceMs(),
+                position.isCommitted() && position.offset() <= known.extent().endOffset()
+                        ? known.extent().firstOffset()
+                        : -1,
+                stable ? known.timestamp() : -1);
     }
 
-    private void store(List<Position> asked, List<Lag> answers, Map<Position, Lag> lags) {
+    private static void store(List<Position> asked, List<Lag> answers, Map<Position, Lag> lags) {
         for (int i = 0; i < answers.size(); i++) {
-            Position position = asked.get(i);
-            Lag lag = answers.get(i);
-            if (lag.records() >= 0) {
-                lags.put(
-                        position,
-                        new Lag(lag.records(), Math.max(lag.timestamp(), knownTimestamp(position)), lag.queue()));
+            if (answers.get(i).records() >= 0) {
+                lags.put(asked.get(i), answers.get(i));
             }
         }
-    }
-
-    private long knownTimestamp(Position position) {
-        Lag known = previous.get(position);
-        return known == null ? -1 : known.timestamp();
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.lag;
 
+import io.flotilla.wire.message.MeasureLagResponse.Extent;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import io.flotilla.wire.message.MeasureLagResponse.Queue;
 import java.util.ArrayList;
@@ -11,8 +12,8 @@ import java.util.function.ToLongFunction;
 /**
  * The result of one measurement. Immutable.
  *
- * @param topics the most recently used groups first, without those that have a partition of unknown lag: a partial sum would look like progress
- * @param unknown committed offsets whose lag is unknown
+ * @param topics the most recently used groups first, without those for which a leader did not answer: a partial sum would look like progress
+ * @param unknown positions that were not measured
  * @param measuredMs milliseconds since the epoch; 0 before the first measurement
  */
 record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
@@ -21,16 +22,27 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
     /**
      * The lag of a group in one partition.
      *
-     * @param ageMs of the first batch that it has not committed; -1 if there is none
+     * @param records the offsets from the first unread record to the end; -1 if the group has no commit and no record has arrived for it
+     * @param ageMs of the first unread batch; -1 if there is none
      * @param queue those of a share group's records that are not ready for delivery
      */
     record PartitionLag(int partition, long records, long ageMs, Queue queue) {
         static PartitionLag of(Commit commit, Lag lag, long nowMs) {
             return new PartitionLag(
                     commit.position().partition().partition(),
-                    Math.max(0, lag.records() - commit.finished()),
+                    unread(commit, lag),
                     lag.timestamp() < 0 ? -1 : Math.max(0, nowMs - lag.timestamp()),
                     lag.queue());
+        }
+
+        private static long unread(Commit commit, Lag lag) {
+            Extent log = lag.extent();
+            if (!commit.position().isCommitted()) {
+                return log.firstOffset() < 0 ? -1 : log.endOffset() - log.firstOffset();
+            }
+            // A leader of an older release counts only offsets.
+            long unfinished = Math.max(0, lag.records() - commit.finished());
+            return log.firstOffset() < 0 ? unfinished : Math.min(unfinished, log.endOffset() - log.firstOffset());
         }
 
         long seconds() {
@@ -67,8 +79,11 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
         int unknown = reading.omitted();
         for (List<Commit> ofTopic : byTopic.values()) {
             List<PartitionLag> partitions = measured(ofTopic, lags, nowMs);
-            unknown += ofTopic.size() - partitions.size();
-            if (partitions.size() == ofTopic.size()) {
+            long unanswered = ofTopic.stream()
+                    .filter(commit -> !lags.containsKey(commit.position()))
+                    .count();
+            unknown += (int) unanswered;
+            if (unanswered == 0 && !partitions.isEmpty()) {
                 Commit first = ofTopic.get(0);
                 topics.add(new TopicLag(
                         first.group(),
@@ -89,6 +104,7 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
                 partitions.add(PartitionLag.of(commit, lag, nowMs));
             }
         }
+        partitions.removeIf(partition -> partition.records() < 0);
         return partitions;
     }
 }

@@ -50,6 +50,7 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
         return reader.readMatching(group -> holders.contains(group.groupId()) || isActive(group), due::containsKey)
                 .thenApply(commits -> ListReadersResponse.builder()
                         .readers(commits.stream()
+                                .filter(commit -> commit.position().isCommitted())
                                 .filter(commit -> holders.contains(commit.group())
                                         || commit.position().offset()
                                                 < due.getOrDefault(

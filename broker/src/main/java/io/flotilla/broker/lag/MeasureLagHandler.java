@@ -12,14 +12,21 @@ import io.flotilla.broker.share.SharePartitions;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;
+import io.flotilla.wire.message.MeasureLagResponse.Extent;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import io.flotilla.wire.message.MeasureLagResponse.Queue;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.concurrent.CompletableFuture;
 
-/** MeasureLag, between brokers: how far offsets are behind the ends of partitions that this broker leads. */
+/** MeasureLag, between brokers: finds the first unread record at positions in partitions that this broker leads. */
 public final class MeasureLagHandler implements Handler<MeasureLagRequest, MeasureLagResponse> {
     private static final Lag UNKNOWN = Lag.builder().build();
+    private static final FirstRecord NOWHERE = FirstRecord.notBefore(-1);
+
+    /** A group that is further behind has more than markers before it, so the object store need not be read. */
+    private static final int MAX_TIERED_MARKERS = 16;
+
+    private static final long STORE_TIMEOUT_MS = 1_000;
 
     private final Replicas replicas;
     private final SharePartitions shares;
@@ -40,29 +47,71 @@ public final class MeasureLagHandler implements Handler<MeasureLagRequest, Measu
         if (replica == null || !replica.isLeading()) {
             return CompletableFuture.completedFuture(UNKNOWN);
         }
-        long records = Math.max(0, replica.highWatermark() - position.offset());
-        CompletableFuture<Long> timestamp = records == 0 || !position.wantsTimestamp()
-                ? CompletableFuture.completedFuture(RecordBatch.NO_TIMESTAMP)
-                : replica.ask(() -> firstTimestamp(replica, position.offset()));
         CompletableFuture<Queue> queue = position.shareGroup().isEmpty()
                 ? CompletableFuture.completedFuture(UNKNOWN.queue())
                 : replica.ask(() -> shares.count(replica, position.shareGroup(), position.offset()));
-        return timestamp
-                .thenCombine(queue, (first, counts) -> new Lag(records, first, counts))
+        Extent log = new Extent(-1, replica.logStartOffset(), replica.lastStableOffset(), replica.highWatermark());
+        return replica.ask(() -> firstUnread(replica, position))
+                .thenCombine(queue, (first, counts) -> lag(log, position, first, counts))
                 .exceptionally(failure -> UNKNOWN);
     }
 
-    private static CompletableFuture<Long> firstTimestamp(ReplicaView replica, long offset) {
-        long start = Math.max(offset, replica.logStartOffset());
-        if (start < replica.offsets().localStartOffset()) {
-            // Too recent by at most one object's time span, but a scrape neither pays nor waits for the store.
-            return CompletableFuture.completedFuture(replica.stored()
-                    .manifest()
-                    .find(start)
-                    .map(RemoteObject::maxTimestamp)
-                    .orElse(RecordBatch.NO_TIMESTAMP));
+    /** The end is the one from before the search, so that a record that arrives meanwhile is no lag without an age. */
+    private static Lag lag(Extent log, MeasureLagRequest.Position position, FirstRecord first, Queue queue) {
+        long end = log.endOffset();
+        return new Lag(
+                Math.max(0, end - position.offset()),
+                first.offset() < end ? first.timestamp() : RecordBatch.NO_TIMESTAMP,
+                queue,
+                new Extent(Math.min(first.offset(), end), log.startOffset(), log.stableOffset(), end));
+    }
+
+    private static CompletableFuture<FirstRecord> firstUnread(
+            ReplicaView replica, MeasureLagRequest.Position position) {
+        if (!position.wantsTimestamp()) {
+            return CompletableFuture.completedFuture(NOWHERE);
         }
-        return FirstRecord.from(replica, start).thenApply(FirstRecord::timestamp);
+        long known = position.knownOffset();
+        if (known >= 0 && known <= replica.highWatermark()) {
+            boolean stillThere = position.knownTimestamp() >= 0
+                    && known >= replica.logStartOffset()
+                    && !replica.config().compact();
+            return stillThere
+                    ? CompletableFuture.completedFuture(new FirstRecord(known, position.knownTimestamp()))
+                    : search(replica, known);
+        }
+        return position.sinceMs() < 0 ? search(replica, position.offset()) : searchSince(replica, position.sinceMs());
+    }
+
+    /** Without a commit, a group has yet to read what arrived after its assignment. It may or may not have skipped the older records. */
+    private static CompletableFuture<FirstRecord> searchSince(ReplicaView replica, long sinceMs) {
+        return replica.reads()
+                .findLocalByTimestamp(sinceMs, replica.highWatermark())
+                .thenCompose(arrived -> arrived.offset() < 0
+                        ? CompletableFuture.completedFuture(NOWHERE)
+                        : search(replica, arrived.offset()))
+                .thenApply(first -> first.timestamp() >= 0
+                        ? first
+                        : FirstRecord.notBefore(
+                                replica.logStartOffset() < replica.highWatermark() ? -1 : replica.logStartOffset()));
+    }
+
+    private static CompletableFuture<FirstRecord> search(ReplicaView replica, long offset) {
+        long start = Math.max(offset, replica.logStartOffset());
+        if (start >= replica.offsets().localStartOffset()) {
+            return FirstRecord.from(replica, start);
+        }
+        // Too recent by at most one object's time span, but a scrape neither pays nor waits for the store.
+        FirstRecord estimate = new FirstRecord(
+                start,
+                replica.stored()
+                        .manifest()
+                        .find(start)
+                        .map(RemoteObject::maxTimestamp)
+                        .orElse(RecordBatch.NO_TIMESTAMP));
+        return replica.highWatermark() - start > MAX_TIERED_MARKERS
+                ? CompletableFuture.completedFuture(estimate)
+                : Futures.orElse(FirstRecord.from(replica, start), estimate, replica.loop(), STORE_TIMEOUT_MS);
     }
 
     @Override

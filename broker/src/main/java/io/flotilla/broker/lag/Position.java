@@ -3,12 +3,22 @@ package io.flotilla.broker.lag;
 import io.flotilla.broker.model.PartitionId;
 
 /**
- * The next offset that a group reads in a partition. Groups at the same position share one measurement.
+ * Where a group stands in a partition. Groups at the same position share one measurement.
  *
+ * @param offset the next one that it reads; -1 if it has no commit
+ * @param sinceMs without a commit, since when the group has read the partition, in milliseconds since the epoch; otherwise -1
  * @param shareGroup whose records the leader also counts by state; empty for other types of group
  */
-record Position(PartitionId partition, long offset, String shareGroup) {
+record Position(PartitionId partition, long offset, long sinceMs, String shareGroup) {
     Position(PartitionId partition, long offset) {
-        this(partition, offset, "");
+        this(partition, offset, -1, "");
+    }
+
+    static Position uncommitted(PartitionId partition, long sinceMs) {
+        return new Position(partition, -1, sinceMs, "");
+    }
+
+    boolean isCommitted() {
+        return offset >= 0;
     }
 }

@@ -65,7 +65,7 @@ public final class ReplicaReads {
 
     /** Reads committed batches for a state machine. Fails with {@link NotLeaderException} if the offset cannot be read here. */
     CompletableFuture<ByteBuf> readIntoMemory(long offset, int maxBytes) {
-        return readCopy(offset, readableEnd(), maxBytes).thenApply(result -> {
+        return readCopy(offset, maxBytes).thenApply(result -> {
             if (result instanceof ReadResult.Batches batches) {
                 return batches.bytes();
             }
@@ -79,11 +79,15 @@ public final class ReplicaReads {
         });
     }
 
+    /** Reads at least one committed batch into memory, and waits for the object store if it must. Completes on the loop. */
+    public CompletableFuture<ReadResult> readCopy(long offset, int maxBytes) {
+        return readCopy(offset, readableEnd(), maxBytes);
+    }
+
     private long readableEnd() {
         return rules.readable(replica.highWatermark(), log.logEndOffset());
     }
 
-    /** Reads at least one batch into memory, and waits for the object store if it must. */
     private CompletableFuture<ReadResult> readCopy(long offset, long limitOffset, int maxBytes) {
         return read(offset, limitOffset, maxBytes, true, from -> log.fetch(from, limitOffset, maxBytes, true))
                 .thenCompose(result -> result instanceof ReadResult.Downloading downloading

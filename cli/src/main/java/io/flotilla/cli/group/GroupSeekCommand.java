@@ -149,6 +149,7 @@ final class GroupSeekCommand implements Runnable {
                     .toList();
         }
         List<TopicPartition> known = group.partitions().stream()
+                .filter(Group.Progress::isClaimed)
                 .filter(progress -> shift == null || progress.offset() != null)
                 .map(Group.Progress::partition)
                 .toList();

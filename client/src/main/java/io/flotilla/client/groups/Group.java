@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state as Kafka names it, such as Empty or Stable
  * @param protocol the protocol type of its members, such as consumer or connect; empty if it never had any
- * @param partitions those that it has an offset for or a member is assigned, in order
+ * @param partitions those that it has an offset for, has assigned or may have left unread, in order
  */
 @NullMarked
 public record Group(
@@ -50,15 +50,30 @@ public record Group(
      * How far the group is in one partition. A figure is null where it is unknown.
      *
      * @param offset the committed offset; for a share group, the first offset that is not finished
-     * @param lag the offsets that the group has yet to process
+     * @param firstUnread the offset of the first record that the group has yet to read, or the end
+     * @param start the log start offset
+     * @param stable the last stable offset; null also if {@code lag} is an estimate, as with a broker of an older release
+     * @param end the high watermark; null if no leader answered
+     * @param lag the offsets from the first unread record to the end. Without a commit, only records since the assignment count; if there
+     *     are only older ones, the lag is unknown
+     * @param ageMs of the first unread record; null also if there is none
      * @param members those that the partition is assigned to; more than one only in a share group
      */
     public record Progress(
             TopicPartition partition,
             @Nullable Long offset,
+            @Nullable Long firstUnread,
+            @Nullable Long start,
+            @Nullable Long stable,
             @Nullable Long end,
             @Nullable Long lag,
-            List<Member> members) {}
+            @Nullable Long ageMs,
+            List<Member> members) {
+        /** Whether the group has an offset or a member here, and does not merely read the topic's other partitions. */
+        public boolean isClaimed() {
+            return offset != null || !members.isEmpty();
+        }
+    }
 
     /** A group that does not exist yet. A {@link Seek} creates it. */
     public static Group empty(String id, GroupType type) {
@@ -75,10 +90,28 @@ public record Group(
         return partitions.stream().anyMatch(progress -> progress.end() == null);
     }
 
+    /** Whether the lag of a partition is unknown, so that {@link #lag} may be too low. */
+    public boolean lacksLags() {
+        return partitions.stream().anyMatch(progress -> progress.lag() == null);
+    }
+
+    /** Says where the lag is unknown or may mislead, and why. */
+    public List<String> lagNotes() {
+        return LagNotes.of(this);
+    }
+
+    /** The partitions in which it has an offset or a member, in order. */
+    public List<TopicPartition> claimed() {
+        return partitions.stream()
+                .filter(Progress::isClaimed)
+                .map(Progress::partition)
+                .toList();
+    }
+
     /** Returns a warning if the group lacks offsets in some of these partitions, so that its members may skip records after a pause. */
     public Optional<String> missingOffsets(List<Progress> assigned) {
         Set<TopicPartition> missing = new TreeSet<>();
-        assigned.forEach(progress -> missing.add(progress.partition()));
+        assigned.stream().filter(Progress::isClaimed).forEach(progress -> missing.add(progress.partition()));
         partitions.stream()
                 .filter(progress -> progress.offset() != null)
                 .forEach(progress -> missing.remove(progress.partition()));
@@ -97,12 +130,19 @@ public record Group(
                 .toList();
     }
 
-    /** The sum of the lags that are known; null if none is. */
+    /** The sum of the lags that are known. It is 0 only if the group is known to have read everything, and otherwise null. */
     public @Nullable Long lag() {
+        long sum =
+                partitions.stream().map(Progress::lag).filter(Objects::nonNull).reduce(0L, Long::sum);
+        return sum == 0 && (partitions.isEmpty() || lacksLags()) ? null : sum;
+    }
+
+    /** The age of the oldest unread record; null if there is none or its age is unknown. */
+    public @Nullable Long ageMs() {
         return partitions.stream()
-                .map(Progress::lag)
+                .map(Progress::ageMs)
                 .filter(Objects::nonNull)
-                .reduce(Long::sum)
+                .reduce(Long::max)
                 .orElse(null);
     }
 }

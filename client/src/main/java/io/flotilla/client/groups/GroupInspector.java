@@ -2,6 +2,7 @@ package io.flotilla.client.groups;
 
 import static java.util.Objects.requireNonNull;
 
+import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group.Member;
@@ -10,28 +11,39 @@ import io.flotilla.client.groups.Memberships.Membership;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.DescribeLagRequest;
+import io.flotilla.wire.message.DescribeLagResponse.Partition;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the members and offsets of groups from their coordinators, then adds the ends of their partitions. For one attempt. */
+/** Collects the members and offsets of groups from their coordinators, with the lag that those measure. For one attempt. */
 @NullMarked
 final class GroupInspector {
     private final KafkaClient client;
     private final TopicDirectory directory;
+    /** The only topic of interest, or empty for all. */
+    private final String topic;
+
     private final SortedMap<String, Collected> found = new TreeMap<>();
 
-    /** @param lags those that the coordinator knows: of a share group, which finishes records out of order */
+    /** By group. Lacks the partitions that its coordinator could not measure. */
+    private final Map<String, Map<TopicPartition, Partition>> measured = new HashMap<>();
+
+    /** @param shareLags those that Kafka's API reports for a share group, which finishes records out of order */
     private record Collected(
-            GroupType type, Membership membership, Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> lags) {
+            GroupType type,
+            Membership membership,
+            Map<TopicPartition, Long> offsets,
+            Map<TopicPartition, Long> shareLags) {
         /** The partitions that the group has an offset for or has assigned, with the members that have them. */
         SortedMap<TopicPartition, List<Member>> partitions() {
             SortedMap<TopicPartition, List<Member>> owners = new TreeMap<>();
@@ -45,24 +57,34 @@ final class GroupInspector {
             return owners;
         }
 
+        /** The lag as far as Kafka's APIs tell it. */
         @Nullable
-        Long lag(TopicPartition partition, @Nullable Long end) {
-            if (type == GroupType.SHARE) {
-                return lags.get(partition);
+        Long estimate(TopicPartition partition, @Nullable Long start, @Nullable Long end) {
+            if (start == null || end == null) {
+                return null;
             }
             Long offset = offsets.get(partition);
-            return offset == null || end == null ? null : Math.max(0, end - offset);
+            if (offset == null) {
+                return start >= end ? 0L : null;
+            }
+            long unread = Math.max(0, end - Math.max(offset, start));
+            return Math.min(unread, shareLags.getOrDefault(partition, unread));
         }
     }
 
     GroupInspector(KafkaClient client) {
-        this(client, client.metadata(null, false).topics());
+        this(client, client.metadata(null, false).topics(), "");
     }
 
-    /** Knows only these topics, so the caller must want the progress in no other. */
-    GroupInspector(KafkaClient client, List<MetadataResponse.Topic> topics) {
+    /** Describes the progress in one topic alone. */
+    GroupInspector(KafkaClient client, MetadataResponse.Topic topic) {
+        this(client, List.of(topic), requireNonNull(topic.name()));
+    }
+
+    private GroupInspector(KafkaClient client, List<MetadataResponse.Topic> topics, String topic) {
         this.client = client;
         this.directory = new TopicDirectory(topics);
+        this.topic = topic;
     }
 
     /** Adds those of the groups that exist with this type, and says whether there were any. */
@@ -85,34 +107,62 @@ final class GroupInspector {
                     .forEach((id, offsets) ->
                             found.put(id, new Collected(type, requireNonNull(byId.get(id)), offsets, Map.of())));
         }
+        measure(coordinator, existing);
         return true;
+    }
+
+    private void measure(int coordinator, List<String> groups) {
+        try {
+            for (Partition lag : client.call(coordinator, new DescribeLagRequest(groups, topic))
+                    .partitions()) {
+                measured.computeIfAbsent(lag.groupId(), id -> new HashMap<>())
+                        .put(new TopicPartition(lag.topic(), lag.partition()), lag);
+            }
+        } catch (ClientException olderOrUnavailable) {
+            // The groups get estimates, and their notes say so.
+        }
     }
 
     /** The groups that were added, ordered by id. */
     List<Group> groups() {
-        return groups(partition -> true);
-    }
-
-    /** Like {@link #groups()}, with their progress in only some partitions. */
-    List<Group> groups(Predicate<TopicPartition> wanted) {
-        Set<TopicPartition> partitions = new TreeSet<>();
-        found.values().forEach(group -> partitions.addAll(group.partitions().keySet()));
-        partitions.removeIf(wanted.negate());
-        Map<TopicPartition, Long> ends = new Offsets(client).available(directory, partitions, Topics.LATEST);
+        Set<TopicPartition> unmeasured = new TreeSet<>();
+        found.forEach((id, group) -> group.partitions().keySet().stream()
+                .filter(partition -> isWanted(partition) && !measured(id).containsKey(partition))
+                .forEach(unmeasured::add));
+        Offsets offsets = new Offsets(client);
+        Map<TopicPartition, Long> ends = offsets.available(directory, unmeasured, Topics.LATEST);
+        Map<TopicPartition, Long> starts = offsets.available(directory, ends.keySet(), Topics.EARLIEST);
         return found.values().stream()
-                .map(group -> describe(group, ends, wanted))
+                .map(group -> describe(group, starts, ends))
                 .toList();
     }
 
-    private static Group describe(Collected group, Map<TopicPartition, Long> ends, Predicate<TopicPartition> wanted) {
-        List<Progress> progress = new ArrayList<>();
-        group.partitions().forEach((partition, owners) -> {
-            Long end = ends.get(partition);
-            progress.add(
-                    new Progress(partition, group.offsets().get(partition), end, group.lag(partition, end), owners));
-        });
-        progress.removeIf(one -> !wanted.test(one.partition()));
+    private boolean isWanted(TopicPartition partition) {
+        return topic.isEmpty() || topic.equals(partition.topic());
+    }
+
+    private Map<TopicPartition, Partition> measured(String group) {
+        return measured.getOrDefault(group, Map.of());
+    }
+
+    private Group describe(Collected group, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
         Membership membership = group.membership();
+        Map<TopicPartition, Partition> lags = measured(membership.group());
+        SortedMap<TopicPartition, List<Member>> partitions = group.partitions();
+        lags.forEach((partition, lag) -> {
+            if (lag.records() != 0) {
+                partitions.putIfAbsent(partition, List.of());
+            }
+        });
+        partitions.keySet().removeIf(partition -> !isWanted(partition));
+        List<Progress> progress = new ArrayList<>();
+        partitions.forEach((partition, owners) -> {
+            Partition lag = lags.get(partition);
+            progress.add(
+                    lag == null
+                            ? estimated(group, partition, starts.get(partition), ends.get(partition), owners)
+                            : progress(partition, lag, owners));
+        });
         return new Group(
                 membership.group(),
                 group.type(),
@@ -120,5 +170,28 @@ final class GroupInspector {
                 membership.protocol(),
                 membership.members(),
                 progress);
+    }
+
+    private static Progress estimated(
+            Collected group, TopicPartition partition, @Nullable Long start, @Nullable Long end, List<Member> owners) {
+        Long lag = group.estimate(partition, start, end);
+        return new Progress(partition, group.offsets().get(partition), null, start, null, end, lag, null, owners);
+    }
+
+    private static Progress progress(TopicPartition partition, Partition lag, List<Member> owners) {
+        return new Progress(
+                partition,
+                known(lag.offset()),
+                known(lag.firstOffset()),
+                lag.startOffset(),
+                lag.stableOffset(),
+                lag.endOffset(),
+                known(lag.records()),
+                known(lag.ageMs()),
+                owners);
+    }
+
+    private static @Nullable Long known(long figure) {
+        return figure < 0 ? null : figure;
     }
 }

@@ -117,9 +117,9 @@ public final class Groups {
     /** Describes the available groups that read a topic, with their progress in that topic alone. */
     public Partial<Group> reading(MetadataResponse.Topic topic) {
         Partial<Listed> all = listAvailable();
-        GroupInspector inspector = new GroupInspector(client, List.of(topic));
+        GroupInspector inspector = new GroupInspector(client, topic);
         batches(all.items()).forEach(batch -> addAvailable(inspector, batch));
-        List<Group> readers = inspector.groups(partition -> partition.topic().equals(topic.name())).stream()
+        List<Group> readers = inspector.groups().stream()
                 .filter(group -> !group.partitions().isEmpty())
                 .toList();
         return new Partial<>(readers, all.missingBrokers(), all.leaderless());

@@ -105,6 +105,6 @@ public final class SeekForm {
         if (!visit.text("partition").isBlank()) {
             throw Refusal.badInput("Name the topic of these partitions.");
         }
-        return group.partitions().stream().map(Group.Progress::partition).toList();
+        return group.claimed();
     }
 }

@@ -7,6 +7,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.features.coordinators.GroupComponent;
 import io.flotilla.broker.lag.CommitReader;
 import io.flotilla.broker.lag.DescribeExpiredHandler;
+import io.flotilla.broker.lag.DescribeLagHandler;
 import io.flotilla.broker.lag.DescribeQueueHandler;
 import io.flotilla.broker.lag.ExpiredRecords;
 import io.flotilla.broker.lag.GroupCounts;
@@ -34,6 +35,7 @@ public final class MetricsComponent implements Component {
     private final Tables tables;
     private final ExpiredRecords expired;
     private final DescribeQueueHandler describeQueue;
+    private final DescribeLagHandler describeLag;
 
     public MetricsComponent(
             BrokerParts parts,
@@ -50,6 +52,8 @@ public final class MetricsComponent implements Component {
         new PartitionHealth(parts.view(), parts.leaders(), parts.replicas()).report(parts.metrics());
         EventLoop loop = parts.metadataLoop();
         LagProbe probe = new LagProbe(parts.view(), parts.leaders(), parts.controller(), loop);
+        this.describeLag =
+                new DescribeLagHandler(commits, probe, parts.environment().clock());
         this.describeQueue =
                 new DescribeQueueHandler(commits, probe, parts.environment().clock());
 
@@ -74,6 +78,7 @@ public final class MetricsComponent implements Component {
         return List.of(
                 new MeasureLagHandler(parts.replicas(), shares),
                 describeQueue,
+                describeLag,
                 new DescribeExpiredHandler(expired),
                 new DescribeTablesHandler(tables),
                 new DescribeTrafficHandler(

@@ -302,7 +302,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
     }
 
     @Override
-    public final long emptySince(String groupId) {
+    public final long assignedAt(String groupId) {
         return group(groupId).targetTimestamp();
     }
 

@@ -64,7 +64,10 @@ final class Adoption {
         }
         // The lag behind offset 0 is the high watermark.
         MeasureLagRequest request = new MeasureLagRequest(IntStream.range(0, local.partitions())
-                .mapToObj(partition -> new MeasureLagRequest.Position(local.id(), partition, 0, false, ""))
+                .mapToObj(partition -> MeasureLagRequest.Position.builder()
+                        .topicId(local.id())
+                        .partition(partition)
+                        .build())
                 .toList());
         return Futures.gather(
                         services.view().aliveBrokers(services.image()), broker -> services.ask(broker.id(), request))

@@ -1,0 +1,87 @@
+package io.flotilla.broker.lag;
+
+import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.lag.LagReport.PartitionLag;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
+import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeLagRequest;
+import io.flotilla.wire.message.DescribeLagResponse;
+import io.flotilla.wire.message.DescribeLagResponse.Partition;
+import io.flotilla.wire.message.MeasureLagResponse.Lag;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** DescribeLag (32180), for Flotilla's commands: the lag of groups that this broker coordinates, measured as for the metrics. */
+public final class DescribeLagHandler implements Handler<DescribeLagRequest, DescribeLagResponse> {
+    private final CommitReader reader;
+    private final LagProbe probe;
+    private final Clock clock;
+
+    public DescribeLagHandler(CommitReader reader, LagProbe probe, Clock clock) {
+        this.reader = reader;
+        this.probe = probe;
+        this.clock = clock;
+    }
+
+    /** The handler checks the topics. */
+    @Override
+    public Access<DescribeLagRequest, DescribeLagResponse> access() {
+        return Access.require((permissions, request) -> request.groupIds().stream()
+                        .allMatch(group -> permissions.check(Operation.DESCRIBE, ResourceType.GROUP, group))
+                ? ErrorCode.NONE
+                : ResourceType.GROUP.denial());
+    }
+
+    @Override
+    public CompletableFuture<DescribeLagResponse> handle(RequestContext context, DescribeLagRequest request) {
+        Set<String> groups = new HashSet<>(request.groupIds());
+        return reader.readMatching(group -> groups.contains(group.groupId()), partition -> true)
+                .thenApply(commits -> commits.stream()
+                        .filter(commit ->
+                                request.topic().isEmpty() || request.topic().equals(commit.topic()))
+                        .filter(commit ->
+                                context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, commit.topic()))
+                        .toList())
+                .thenCompose(commits -> probe.measureOnce(
+                                commits.stream().map(Commit::position).toList())
+                        .thenApply(lags -> response(commits, lags)))
+                .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
+    }
+
+    private DescribeLagResponse response(List<Commit> commits, Map<Position, Lag> lags) {
+        List<Partition> partitions = new ArrayList<>();
+        for (Commit commit : commits) {
+            Lag lag = lags.get(commit.position());
+            // A leader of an older release does not tell its log's extent.
+            if (lag != null && lag.extent().endOffset() >= 0) {
+                partitions.add(describe(commit, lag));
+            }
+        }
+        return DescribeLagResponse.builder().partitions(partitions).build();
+    }
+
+    private Partition describe(Commit commit, Lag lag) {
+        PartitionLag unread = PartitionLag.of(commit, lag, clock.millis());
+        return Partition.builder()
+                .groupId(commit.group())
+                .topic(commit.topic())
+                .partition(unread.partition())
+                .offset(commit.position().offset())
+                .firstOffset(lag.extent().firstOffset())
+                .startOffset(lag.extent().startOffset())
+                .stableOffset(lag.extent().stableOffset())
+                .endOffset(lag.extent().endOffset())
+                .records(unread.records())
+                .ageMs(unread.ageMs())
+                .build();
+    }
+}
