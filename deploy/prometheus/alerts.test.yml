@@ -103,6 +103,7 @@ tests:
       - {series: 'flotilla_event_loop_delay_seconds_bucket{job="flotilla",instance="b1",le="0.5"}', values: 0+600x40}
       - {series: 'flotilla_event_loop_delay_seconds_count{job="flotilla",instance="b1"}', values: 0+600x25 15601+600x14}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 30+0x40}
+      - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="console-consumer-7",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_group_expired_age_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 4000+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 10+0x40}
       - {series: 'flotilla_remote_store_reachable{job="flotilla",instance="b1"}', values: 0+0x40}

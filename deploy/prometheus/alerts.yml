@@ -128,7 +128,7 @@ groups:
           description: "Correct the clock, and check NTP."
 
       - alert: FlotillaConsumerLag
-        expr: max by (job, group, topic) (flotilla_group_lag_seconds{group!~".*[.]flotilla-redrive"}) > 600
+        expr: max by (job, group, topic) (flotilla_group_lag_seconds{group!~".*[.]flotilla-redrive|console-consumer-.*"}) > 600
         for: 10m
         labels: {severity: warning}
         annotations:

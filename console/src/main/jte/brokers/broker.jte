@@ -70,7 +70,7 @@
               <td data-label="Free" class="num">${Formats.bytes(disk.freeBytes())}</td>
               <td data-label="Used">@if(disk.totalBytes() > 0)<progress aria-label="Used disk space" max="${disk.totalBytes()}" value="${disk.totalBytes() - disk.freeBytes()}"></progress>@else–@endif</td>
               <td data-label="Free space lasts">${disk.forecast().lasts()}</td>
-              <td data-label="Growing" class="wrap">${disk.forecast().growingTopics().isEmpty() ? "–" : disk.forecast().growingTopics()}</td>
+              <td data-label="Growing" class="wrap">${disk.forecast().growing().isEmpty() ? "–" : disk.forecast().growing()}</td>
             </tr>
           @endfor
           </tbody>

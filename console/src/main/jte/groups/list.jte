@@ -13,7 +13,7 @@
   <div class="stack" id="groups" data-live="3000">
     @template.ui.partial(what = "groups", partial = model.all())
     @if(model.rows().items().stream().anyMatch(row -> row.group() != null && row.group().lacksEnds()))
-      <p class="notice warn"><strong>Some lags are incomplete.</strong> Those marked ≥ leave out partitions whose leader did not answer.</p>
+      <p class="notice warn"><strong>Some lags are incomplete.</strong> They leave out partitions whose leader did not answer.</p>
     @endif
     <section class="card">
       @if(model.rows().total() > 0)
@@ -21,7 +21,7 @@
         <div class="table"><table>
           <thead><tr>
             <th>Group</th><th class="wide-only">Type</th><th>State</th><th class="num wide-only">Idle for</th><th class="num wide-only">Members</th>
-            <th class="wide-only">Topics</th><th class="num">Lag</th><th class="wide-only trend-column">Trend</th>
+            <th class="wide-only">Topics</th><th class="num">Lag</th><th class="num wide-only">Oldest unread</th><th class="wide-only trend-column">Trend</th>
           </tr></thead>
           <tbody>
           @for(GroupPages.Row row : model.rows().items())
@@ -31,11 +31,12 @@
               <td>@template.groups.state(state = row.listed().state())</td>
               <td class="num wide-only">${model.idle(row)}</td>
               @if(row.group() == null)
-                <td class="muted" colspan="4">No details</td>
+                <td class="muted" colspan="5">No details</td>
               @else
                 <td class="num wide-only">${Formats.number(row.group().members().size())}</td>
                 <td class="wrap wide-only">@template.ui.topics(names = row.group().topics())</td>
                 <td class="num">${GroupPages.lag(row.group())}</td>
+                <td class="num wide-only">${GroupPages.age(row.group().ageMs())}</td>
                 <td class="wide-only muted">
                   @if(row.trend().isKnown())@template.groups.line(trend = row.trend()) ${row.trend().words()}
                   @elseif(row.trend().samples().isEmpty())–@else Measuring…@endif

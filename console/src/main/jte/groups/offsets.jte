@@ -11,12 +11,11 @@
 !{Group group = model.group(); Trend trend = model.trend(); Paging<Group.Progress> paging = Paging.of(visit, group.partitions());}
 @template.groups.frame(visit = visit, group = group, content = @`
   <div class="stack" id="offsets" data-live="3000">
-    @if(group.lacksEnds())
-      <p class="notice warn"><strong>The lag is incomplete.</strong> No leader answered for the partitions marked below.</p>
-    @endif
+    @for(String note : group.lagNotes())<p class="notice${group.lacksEnds() ? " warn" : ""}">${note}</p>@endfor
     @for(var loss : model.expired())<p class="notice warn">${loss.note()}</p>@endfor
     <dl class="stats">
       <div><dt>Lag</dt><dd>${GroupPages.lag(group)}</dd></div>
+      @if(group.type() != GroupType.SHARE)<div><dt>Oldest unread</dt><dd>${GroupPages.age(group.ageMs())}</dd></div>@endif
       <div><dt>Trend</dt><dd>${trend.isKnown() ? trend.words() : trend.samples().isEmpty() ? "–" : "Measuring…"}</dd></div>
       <div><dt>Members</dt><dd>${Formats.number(group.members().size())}</dd></div>
       <div><dt>Partitions</dt><dd>${Formats.number(group.partitions().size())}</dd></div>
@@ -46,7 +45,8 @@
           <thead><tr>
             <th>Partition</th><th class="num">${group.type() == GroupType.SHARE ? "Start" : "Committed"}</th>
             <th class="num wide-only">End</th><th class="num">Lag</th>
-            @if(model.backlog().isKnown())<th class="num wide-only">Ready</th><th class="num wide-only">In flight</th><th class="num wide-only">Waiting</th><th class="num wide-only">Oldest</th>@endif
+            @if(model.backlog().isKnown())<th class="num wide-only">Ready</th><th class="num wide-only">In flight</th><th class="num wide-only">Waiting</th><th class="num wide-only">Oldest</th>
+            @else<th class="num wide-only">Oldest unread</th>@endif
             <th class="wide-only">Read by</th>
           </tr></thead>
           <tbody>
@@ -60,13 +60,15 @@
                 @endif
               </td>
               <td class="num wide-only">${Formats.number(progress.end())}</td>
-              <td class="num">@if(progress.end() == null)<span class="badge warn">No leader</span>@else${Formats.number(progress.lag())}@endif</td>
+              <td class="num">@if(progress.end() == null)<span class="badge warn">No leader</span>@elseif(progress.lag() == null)Unknown@else${Formats.number(progress.lag())}@endif</td>
               @if(model.backlog().isKnown())
                 !{Backlog.Counts counts = model.backlog().in(partition);}
                 <td class="num wide-only">${Formats.number(counts.ready())}</td>
                 <td class="num wide-only">${Formats.number(counts.inFlight())}</td>
                 <td class="num wide-only">${Formats.number(counts.waiting())}</td>
                 <td class="num wide-only">${counts.oldest("–")}</td>
+              @else
+                <td class="num wide-only">${GroupPages.age(progress.ageMs())}</td>
               @endif
               <td class="wrap wide-only">
                 @if(progress.members().size() == 1)

@@ -66,8 +66,12 @@ class MetricsTest {
                         (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')))));
     }
 
-    /** Sends a batch of two records and returns its size. */
     private long produce(int broker, long timestampMs) {
+        return produce(producer, broker, timestampMs);
+    }
+
+    /** Sends a batch of two records and returns its size. */
+    static long produce(ScriptedProducer producer, int broker, long timestampMs) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
             ByteBuf batch = builder.append(timestampMs, "a", "1")
                     .append(timestampMs, "b", "2")
@@ -88,6 +92,10 @@ class MetricsTest {
     }
 
     private void commit(String group, long offset) {
+        commit(producer, group, offset);
+    }
+
+    static void commit(ScriptedProducer producer, String group, long offset) {
         OffsetCommitRequest request = OffsetCommitRequest.builder()
                 .groupId(group)
                 .topics(List.of(OffsetCommitRequest.Topic.builder()

@@ -26,7 +26,11 @@ public final class DiskTrends {
 
     private static final int MAX_TOPICS = 3;
 
-    private record Usage(long freeBytes, Map<String, Long> topicBytes) {}
+    record Usage(long freeBytes, Map<String, Long> topicBytes) {
+        long allTopicsBytes() {
+            return topicBytes.values().stream().mapToLong(Long::longValue).sum();
+        }
+    }
 
     private record Sample(long nanos, Map<DirectoryView, Usage> directories) {}
 
@@ -64,14 +68,15 @@ public final class DiskTrends {
         long windowMs = TimeUnit.NANOSECONDS.toMillis(now.nanos() - start.nanos());
         return now.directories().entrySet().stream()
                 .map(entry -> trend(
-                        entry.getKey(),
+                        entry.getKey().path().toAbsolutePath().toString(),
+                        reserveBytes,
                         windowMs,
                         start.directories().getOrDefault(entry.getKey(), entry.getValue()),
                         entry.getValue()))
                 .toList();
     }
 
-    private DiskTrend trend(DirectoryView directory, long windowMs, Usage before, Usage now) {
+    static DiskTrend trend(String path, long reserveBytes, long windowMs, Usage before, Usage now) {
         List<TopicGrowth> growing = now.topicBytes().entrySet().stream()
                 .map(topic -> new TopicGrowth(
                         topic.getKey(), topic.getValue() - before.topicBytes().getOrDefault(topic.getKey(), 0L)))
@@ -79,12 +84,15 @@ public final class DiskTrends {
                 .sorted(Comparator.comparingLong(TopicGrowth::bytes).reversed())
                 .limit(MAX_TOPICS)
                 .toList();
+        long usedBytes = before.freeBytes() - now.freeBytes();
+        long topicsBytes = Math.max(0, now.allTopicsBytes() - before.allTopicsBytes());
         return new DiskTrend(
-                directory.path().toAbsolutePath().toString(),
+                path,
                 windowMs,
-                before.freeBytes() - now.freeBytes(),
+                usedBytes,
                 Math.max(0, now.freeBytes() - reserveBytes),
-                growing);
+                growing,
+                Math.max(0, usedBytes - topicsBytes));
     }
 
     private Sample sample() {

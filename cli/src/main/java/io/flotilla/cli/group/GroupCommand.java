@@ -52,7 +52,7 @@ public final class GroupCommand implements Runnable {
             @Option(names = "--json", description = Json.HELP) boolean json) {
         try (KafkaClient client = cluster.connect()) {
             Groups groups = new Groups(client);
-            Listing listing = lag ? withLag(groups.describeAll(), type) : plain(groups.list(), type);
+            Listing listing = lag ? withLag(groups.describeAll(), type, json) : plain(groups.list(), type);
             listing.print(out(), json);
         }
     }
@@ -67,8 +67,8 @@ public final class GroupCommand implements Runnable {
         return listing;
     }
 
-    private static Listing withLag(List<Group> groups, @Nullable GroupType type) {
-        Listing listing = new Listing("group", "state", "protocol", "type", "members", "lag");
+    private static Listing withLag(List<Group> groups, @Nullable GroupType type, boolean json) {
+        Listing listing = new Listing("group", "state", "protocol", "type", "members", "lag", "ageMs", "lagComplete");
         for (Group group : groups) {
             if (type == null || type == group.type()) {
                 listing.row(
@@ -77,10 +77,12 @@ public final class GroupCommand implements Runnable {
                         emptyToNull(group.protocol()),
                         group.type(),
                         group.members().size(),
-                        group.lag());
+                        group.lag(),
+                        group.ageMs(),
+                        !group.lacksLags());
             }
         }
-        return listing;
+        return json ? listing : listing.without("ageMs").without("lagComplete");
     }
 
     @Command(

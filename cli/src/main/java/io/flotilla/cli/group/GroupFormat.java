@@ -2,6 +2,7 @@ package io.flotilla.cli.group;
 
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
+import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.connection.KafkaClient;
@@ -12,6 +13,7 @@ import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.queues.Backlog;
 import io.flotilla.client.queues.DeadLetterCount;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +63,9 @@ record GroupFormat(
             warmups.print(out, false);
         }
         blocked.forEach(queue -> out.printf("%s is blocked: %s%n", queue.partition(), queue.cause()));
+        if (!members) {
+            group.lagNotes().forEach(out::println);
+        }
         notes().forEach(out::println);
         expired.forEach(loss -> out.println(loss.note()));
     }
@@ -81,7 +86,7 @@ record GroupFormat(
                     .toList();
             members.row(member.id(), member.instanceId(), member.clientId(), member.host(), assignment);
         }
-        Listing partitions = new Listing("topic", "partition", "offset", "end", "lag", "members");
+        Listing partitions = new Listing("topic", "partition", "offset", "end", "lag", "members", "ageMs");
         for (Group.Progress progress : group.partitions()) {
             partitions.row(
                     progress.partition().topic(),
@@ -89,7 +94,8 @@ record GroupFormat(
                     progress.offset(),
                     progress.end(),
                     progress.lag(),
-                    progress.members().stream().map(Group.Member::id).toList());
+                    progress.members().stream().map(Group.Member::id).toList(),
+                    progress.ageMs());
         }
         Listing causes = new Listing("topic", "partition", "cause");
         blocked.forEach(
@@ -103,6 +109,9 @@ record GroupFormat(
                 "partitions", partitions.rows(),
                 "blocked", causes.rows(),
                 "warmups", warmups().rows()));
+        json.put("ageMs", group.ageMs());
+        json.put("lagComplete", !group.lacksLags());
+        json.put("lagNotes", group.lagNotes());
         json.put(
                 "expired",
                 expired.stream()
@@ -174,7 +183,7 @@ record GroupFormat(
         boolean shared = group.type() == GroupType.SHARE;
         Listing listing = shared
                 ? new Listing("topic", "partition", "start", "end", "lag", "members")
-                : new Listing("topic", "partition", "committed", "end", "lag", "member", "host");
+                : new Listing("topic", "partition", "committed", "end", "lag", "member", "host", "age");
         for (Group.Progress progress : group.partitions()) {
             String topic = progress.partition().topic();
             int number = progress.partition().partition();
@@ -189,7 +198,8 @@ record GroupFormat(
                         progress.end(),
                         progress.lag(),
                         owners.stream().map(Group.Member::id).toList(),
-                        owners.stream().map(Group.Member::host).toList());
+                        owners.stream().map(Group.Member::host).toList(),
+                        progress.ageMs() == null ? null : Amounts.duration(Duration.ofMillis(progress.ageMs())));
             }
         }
         return listing;

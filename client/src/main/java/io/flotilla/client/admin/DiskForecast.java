@@ -12,12 +12,18 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record DiskForecast(DiskTrend trend) {
     /** For a broker that has just started, or whose release measures no trend. */
-    public static final DiskForecast UNKNOWN = new DiskForecast(new DiskTrend("", 0, 0, 0, List.of()));
+    public static final DiskForecast UNKNOWN = new DiskForecast(new DiskTrend("", 0, 0, 0, List.of(), 0));
 
     /** A forecast reaches so many times as far ahead as the trend reaches back: an hour after 10 s, a week after half an hour. */
     private static final int HORIZON_WINDOWS = 360;
 
     private static final long MIN_GROWTH_BYTES = 1 << 20;
+
+    /** Indexes and the broker's other files take less. */
+    private static final long MIN_OTHER_BYTES = 16 << 20;
+
+    /** Well above half, because the sizes of topics are a few seconds old. */
+    private static final double MIN_OTHER_SHARE = 2.0 / 3;
 
     static DiskForecast of(String path, List<DiskTrend> trends) {
         return trends.stream()
@@ -48,12 +54,29 @@ public record DiskForecast(DiskTrend trend) {
                 .orElse("over " + Amounts.duration(Duration.ofMillis(HORIZON_WINDOWS * trend.windowMs())));
     }
 
-    /** The topics that grow fastest, with their rates; empty if none has grown by 1 MiB. */
-    public String growingTopics() {
+    /** Whether the directory's topics explain little of the space that has gone, as when another program fills the disk. */
+    public boolean isFilledByOthers() {
+        return trend.otherBytes() >= MIN_OTHER_BYTES && trend.otherBytes() > MIN_OTHER_SHARE * trend.usedBytes();
+    }
+
+    /** Whether a topic has grown by 1 MiB. */
+    public boolean hasGrowingTopics() {
+        return trend.topics().stream().anyMatch(topic -> topic.bytes() >= MIN_GROWTH_BYTES);
+    }
+
+    /** What takes the space, with rates: the topics that grow fastest, unless they do not explain it. Empty if nothing grows. */
+    public String growing() {
+        if (isFilledByOthers()) {
+            return "other files (%s); this directory's topics do not explain the growth"
+                    .formatted(rate(trend.otherBytes()));
+        }
         return trend.topics().stream()
                 .filter(topic -> topic.bytes() >= MIN_GROWTH_BYTES)
-                .map(topic -> "%s (%s/s)"
-                        .formatted(topic.name(), Amounts.bytes(topic.bytes() * 1_000 / Math.max(1, trend.windowMs()))))
+                .map(topic -> "%s (%s)".formatted(topic.name(), rate(topic.bytes())))
                 .collect(Collectors.joining(", "));
+    }
+
+    private String rate(long bytes) {
+        return Amounts.bytes(bytes * 1_000 / Math.max(1, trend.windowMs())) + "/s";
     }
 }

@@ -28,7 +28,7 @@ final class LagNotes {
                         note(
                                 group,
                                 each -> each.offset() != null && each.end() != null && each.offset() > each.end(),
-                                "The group's offset in %s lies beyond the end, so it may skip records. `flotilla group seek` corrects it."),
+                                "The group's offset in %s lies beyond the end, so it may skip records. Seek the group to correct it."),
                         note(
                                 group,
                                 each -> each.stable() == null && isBehind(each),

@@ -70,16 +70,24 @@ final class DiskChecks {
         String free = "%s has %s of %s free"
                 .formatted(name, Amounts.bytes(disk.freeBytes()), Amounts.bytes(disk.totalBytes()));
         DiskForecast forecast = disk.forecast();
-        String growing = forecast.growingTopics().isEmpty() ? "" : "; growing: " + forecast.growingTopics();
+        String growing = forecast.growing().isEmpty() ? "" : "; growing: " + forecast.growing();
         if (isFull(broker, disk)) {
-            return Stream.of(new Finding(Kind.DISK_FULL, free + " and refuses new records" + growing));
+            return Stream.of(shortage(Kind.DISK_FULL, free + " and refuses new records" + growing, forecast));
         }
         boolean runsOut = forecast.timeLeft().isPresent();
         String message = free + (runsOut ? ", which lasts " + forecast.lasts() : "") + growing;
         if (disk.freeBytes() >= 0 && disk.freeBytes() < disk.totalBytes() * MIN_FREE_SHARE) {
-            return Stream.of(new Finding(Kind.DISK_FILLING, message));
+            return Stream.of(shortage(Kind.DISK_FILLING, message, forecast));
         }
-        return runsOut && !growing.isEmpty() ? Stream.of(new Finding(Kind.DISK_FORECAST, message)) : Stream.empty();
+        return runsOut && forecast.hasGrowingTopics()
+                ? Stream.of(shortage(Kind.DISK_FORECAST, message, forecast))
+                : Stream.empty();
+    }
+
+    private static Finding shortage(Kind kind, String message, DiskForecast forecast) {
+        String advice =
+                "Find what else writes to this file system, with `du -x` on the broker's machine. Stop it, or add space.";
+        return forecast.isFilledByOthers() ? new Finding(kind, message, List.of(), advice) : new Finding(kind, message);
     }
 
     /** Why a broker might not return from a stop. Releasing ballast would have freed more, so little of it is left. */

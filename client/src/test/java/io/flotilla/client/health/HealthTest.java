@@ -186,7 +186,7 @@ class HealthTest {
     void aForecastIsAdviceAndReachesOnlySoFarAhead() {
         var growing = List.of(new DescribeBrokerStatusResponse.TopicGrowth("logs", 60 << 20));
         for (long spareBytes : List.of(600L << 20, 600L << 30)) {
-            var trend = new DescribeBrokerStatusResponse.DiskTrend("/data", 60_000, 60 << 20, spareBytes, growing);
+            var trend = new DescribeBrokerStatusResponse.DiskTrend("/data", 60_000, 60 << 20, spareBytes, growing, 0);
             disks.add(new Disk("/data", false, false, spareBytes, spareBytes, new DiskForecast(trend)));
         }
 
@@ -194,6 +194,29 @@ class HealthTest {
         assertThat(health.status()).isEqualTo(Health.Status.HEALTHY);
         assertThat(health.findings()).hasSize(1);
         assertThat(health.findings().get(0).message()).contains("which lasts about 10", "growing: logs (1", "MiB/s)");
+    }
+
+    @Test
+    void aForecastBlamesTopicsOnlyIfTheyExplainTheGrowth() {
+        var growing = List.of(new DescribeBrokerStatusResponse.TopicGrowth("logs", 6 << 20));
+        for (long otherBytes : List.of(594L << 20, 60L << 20)) {
+            var trend = new DescribeBrokerStatusResponse.DiskTrend(
+                    "/data", 60_000, 600 << 20, 1L << 30, growing, otherBytes);
+            disks.add(new Disk("/data", false, false, 2L << 30, 1L << 30, new DiskForecast(trend)));
+        }
+
+        assertThat(Health.of(cluster()).findings())
+                .extracting(finding -> finding.message() + " " + finding.advice())
+                .satisfiesExactlyInAnyOrder(
+                        others -> assertThat(others)
+                                .contains(
+                                        "other files (9.9 MiB/s)",
+                                        "topics do not explain the growth",
+                                        "what else writes")
+                                .doesNotContain("logs", "retention"),
+                        topics -> assertThat(topics)
+                                .contains("growing: logs", "retention")
+                                .doesNotContain("other files"));
     }
 
     @Test

@@ -63,7 +63,15 @@ public final class GroupPages {
 
     /** Writes a group's total lag, and marks one that lacks partitions. */
     public static String lag(Group group) {
-        return (group.lag() != null && group.lacksEnds() ? "≥ " : "") + Formats.number(group.lag());
+        if (!group.lacksLags()) {
+            return Formats.number(group.lag());
+        }
+        return group.lag() == null ? "Unknown" : "≥ " + Formats.number(group.lag());
+    }
+
+    /** Writes the age of an unread record, which is null if there is none. */
+    public static String age(@Nullable Long ageMs) {
+        return ageMs == null ? "–" : Amounts.duration(Duration.ofMillis(ageMs));
     }
 
     /** Writes a member's address without the slash that the protocol puts before it. */

@@ -12,6 +12,7 @@ import io.flotilla.itests.harness.TestDirectory;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
@@ -122,6 +123,31 @@ final class GroupCommandsTest {
         assertThat(cli.out("group list --lag --type " + type))
                 .containsPattern(name + " +Empty +consumer +" + type + " +0 +2\n");
         cli.out("group delete " + name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aPartitionWithoutACommitLagsAlsoAfterItsMemberHasLeft(String type) throws Exception {
+        String name = "cli-uncommitted-" + type;
+        String describe = "group describe " + name;
+        clients.createTopic(name, 2);
+        clients.produce(new TopicPartition(name, 1), "old");
+        cli.out("group seek %s --create consumer --topic %1$s --partition 0 --to-end".formatted(name));
+        assertThat(cli.json(describe).get("lag")).as("without a subscription").hasToString("0");
+
+        Map<String, Object> settings = Map.of("enable.auto.commit", false, "group.protocol", type);
+        try (PollingMember member = PollingMember.of(clients, name, name, settings)) {
+            Await.until("it has the partitions", () -> member.assignment().size() == 2);
+            assertThat(cli.json(describe).get("lag")).hasToString("null");
+            assertThat(cli.out(describe)).contains("The lag of " + name + "-1 is unknown");
+
+            clients.produce(new TopicPartition(name, 1), "a", "b");
+            assertThat(cli.json(describe).get("lag")).hasToString("2");
+        }
+        JsonNode left = cli.json(describe);
+        assertThat(left.get("lag")).hasToString("2");
+        assertThat(left.get("ageMs").isNumber()).isTrue();
+        assertThat(cli.out("group seek " + name + " --shift-by 1")).doesNotContainPattern(name + " +1 ");
     }
 
     @Test

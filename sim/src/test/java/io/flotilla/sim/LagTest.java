@@ -1,0 +1,145 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
+import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
+import io.flotilla.wire.message.DeleteRecordsRequest;
+import io.flotilla.wire.message.DeleteRecordsResponse;
+import io.flotilla.wire.message.DescribeLagRequest;
+import io.flotilla.wire.message.DescribeLagResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What counts as lag, in the metrics and for the commands alike. Broker 2 coordinates the group, and broker 4 leads the partition. */
+@Tag("ci")
+class LagTest {
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    private static final String RECORDS = "flotilla_group_lag_records{group=\"g\",topic=\"t\"}";
+    private static final String SECONDS = "flotilla_group_lag_seconds{group=\"g\",topic=\"t\"}";
+    private static final long UNKNOWN = -1;
+
+    private final CalmCluster cluster = new CalmCluster(Map.of());
+    private final ScriptedProducer producer = new ScriptedProducer(cluster);
+
+    @BeforeEach
+    void start() {
+        cluster.start(5);
+        producer.createTopics(4);
+    }
+
+    private List<DescribeLagResponse.Partition> describe() {
+        return producer.ask(2, new DescribeLagRequest(List.of("g"), ""), 0, DescribeLagResponse.class)
+                .partitions();
+    }
+
+    private void assertLag(long records) throws IOException {
+        // The second scrape builds on the first one's search.
+        for (int scrapes = 0; scrapes < 2; scrapes++) {
+            Map<String, Long> scrape = MetricsTest.scrape(cluster, 2);
+            assertThat(scrape.getOrDefault(RECORDS, UNKNOWN)).isEqualTo(records);
+            assertThat(scrape.getOrDefault(SECONDS, 0L) > 0).as("has an age").isEqualTo(records > 0);
+            assertThat(describe()).singleElement().satisfies(lag -> {
+                assertThat(lag.records()).isEqualTo(records);
+                assertThat(lag.ageMs() >= 0).as("has an age").isEqualTo(records > 0);
+            });
+        }
+    }
+
+    private void produceTwo() throws IOException {
+        long nowMs = MetricsTest.scrape(cluster, 2).get("flotilla_group_lag_timestamp_seconds") * 1_000;
+        MetricsTest.produce(producer, 4, nowMs);
+        cluster.run(1_000);
+    }
+
+    private void commit(long offset) {
+        MetricsTest.commit(producer, "g", offset);
+    }
+
+    private void join() {
+        var join = ConsumerGroupHeartbeatRequest.builder()
+                .groupId("g")
+                .memberId("m")
+                .rebalanceTimeoutMs(10_000)
+                .topicPartitions(List.of())
+                .subscribedTopicNames(List.of("t"))
+                .build();
+        assertThat(producer.ask(2, join, 1, ConsumerGroupHeartbeatResponse.class)
+                        .errorCode())
+                .isZero();
+    }
+
+    private void trim(long offset) {
+        var topic = new DeleteRecordsRequest.Topic("t", List.of(new DeleteRecordsRequest.Partition(0, offset)));
+        producer.ask(4, new DeleteRecordsRequest(List.of(topic), 5_000), 2, DeleteRecordsResponse.class);
+    }
+
+    @Test
+    void deletedRecordsDoNotCount() throws IOException {
+        produceTwo();
+        produceTwo();
+        commit(1);
+        assertLag(3);
+        trim(2);
+        assertLag(2);
+        trim(4);
+        assertLag(0);
+    }
+
+    @Test
+    void anOpenTransactionCountsUntilItAborts() throws IOException {
+        commit(0);
+        assertThat(producer.init()).isEqualTo(ErrorCode.NONE);
+        assertThat(cluster.await(producer.produce(4, 12, 0))).isEqualTo(ErrorCode.NONE);
+        assertLag(1);
+        assertThat(describe().get(0).stableOffset()).isZero();
+        assertThat(producer.end(5, false)).isEqualTo(ErrorCode.NONE);
+        assertLag(0);
+
+        assertThat(cluster.await(producer.produce(4, 12, 0))).isEqualTo(ErrorCode.NONE);
+        assertThat(producer.end(5, true)).isEqualTo(ErrorCode.NONE);
+        assertLag(2);
+        assertThat(describe().get(0).firstOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void withoutACommitOnlyRecordsSinceTheAssignmentCount() throws IOException {
+        produceTwo();
+        join();
+        assertLag(UNKNOWN);
+        produceTwo();
+        assertLag(2);
+    }
+
+    @Test
+    void anEmptyPartitionWithoutACommitHasNoLag() throws IOException {
+        join();
+        assertLag(0);
+    }
+
+    @Test
+    void aCommitBeyondTheEndLagsOnceTheEndPassesIt() throws IOException {
+        commit(3);
+        produceTwo();
+        assertLag(0);
+        produceTwo();
+        assertLag(1);
+    }
+
+    @Test
+    void aPartitionWithoutALeaderHasNoFigure() throws IOException {
+        commit(0);
+        assertLag(0);
+        cluster.broker(4).kill();
+        cluster.run(3_000);
+        assertThat(describe()).isEmpty();
+    }
+}
