@@ -161,3 +161,16 @@ tests:
         exp_samples:
           - {value: 1, labels: '{job="flotilla/gone"}'}
           - {value: 1, labels: '{job="kafka"}'}
+
+  - name: a group never settles if members keep leaving soon after they join, but not during a deployment
+    interval: 5m
+    input_series:
+      - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="looping"}', values: 0+1x24}
+      - {series: 'flotilla_group_rebalances_total{job="flotilla",instance="b1",group="long-deployment"}', values: 0+20x24}
+      - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="long-deployment"}', values: 0+0x24}
+      - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="rolled-back"}', values: 0+10x4 40+0x19}
+    promql_expr_test:
+      - expr: count by (alertname, group) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 2h
+        exp_samples:
+          - {value: 1, labels: '{alertname="FlotillaGroupNeverSettles",group="looping"}'}

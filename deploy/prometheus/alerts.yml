@@ -135,6 +135,15 @@ groups:
           summary: A group is more than 10 minutes behind
           description: "Start or add consumers, or delete the group if it is abandoned."
 
+      - alert: FlotillaGroupNeverSettles
+        # A rolling deployment replaces old members, which this counter ignores. A second one soon after ends within the 45 minutes.
+        expr: sum by (job, group) (increase(flotilla_group_repeated_rebalances_total[15m])) > 0
+        for: 45m
+        labels: {severity: warning}
+        annotations:
+          summary: The members of a group keep leaving and joining
+          description: "flotilla group explain names the client and the reason."
+
       - alert: FlotillaRecordsExpiredUnread
         expr: min by (job, group, topic) (flotilla_group_expired_age_seconds) < 3600
         labels: {severity: warning}

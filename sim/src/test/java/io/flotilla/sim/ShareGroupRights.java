@@ -11,6 +11,7 @@ import io.flotilla.sim.RequiredRights.Row;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeExpiredRequest;
+import io.flotilla.wire.message.DescribeGroupHistoryRequest;
 import io.flotilla.wire.message.DescribeGroupPauseRequest;
 import io.flotilla.wire.message.DescribeLagRequest;
 import io.flotilla.wire.message.DescribeQueueRequest;
@@ -53,6 +54,10 @@ final class ShareGroupRights {
                 row(
                         "DescribeGroupPause",
                         (topic, version) -> new DescribeGroupPauseRequest("idle-queue"),
+                        group(DESCRIBE)),
+                row(
+                        "DescribeGroupHistory",
+                        (topic, version) -> new DescribeGroupHistoryRequest("idle-queue"),
                         group(DESCRIBE)),
                 // This row creates the group that the next one needs.
                 row(

@@ -5,6 +5,7 @@ import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.group.history.RebalanceLog;
 import io.flotilla.broker.metadata.MetadataImage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -25,7 +26,8 @@ public record GroupContext(
         MetadataConfirmation confirmation,
         Executor background,
         GroupIds ids,
-        HeapAccount heap) {
+        HeapAccount heap,
+        RebalanceLog rebalances) {
     /** Returns whether a group's settings ask for a pause now. */
     public boolean isPaused(String groupId) {
         return PauseSetting.of(metadata.get().groupConfigs(groupId)).appliesAt(clock.millis());

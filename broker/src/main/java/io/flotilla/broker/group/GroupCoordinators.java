@@ -14,6 +14,7 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.leaders.LeaderTable;
 import io.flotilla.broker.metadata.leaders.Liveness;
+import io.flotilla.broker.metrics.SeriesSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -31,6 +32,7 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
     private final GroupPlugins plugins;
     private final Clock clock;
     private final RandomSource random;
+    private final RebalanceSeries rebalances = new RebalanceSeries();
 
     /** @param createTopic asks for {@code __consumer_offsets} to be created; called often, must return at once */
     public GroupCoordinators(
@@ -77,8 +79,15 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
         return heap.holdRequest(bytes, () -> submit(groupId, command));
     }
 
+    /** Returns the counters of rebalances. */
+    public SeriesSource rebalanceSeries() {
+        return rebalances;
+    }
+
     @Override
     protected GroupMachine newMachine(int partition, int term, Timers timers, IntSupplier maxBatchBytes) {
-        return new GroupMachine(settings, clock, random, timers, maxBatchBytes, heap, plugins);
+        GroupMachine machine = new GroupMachine(settings, clock, random, timers, maxBatchBytes, heap, plugins);
+        rebalances.follow(partition, machine.history());
+        return machine;
     }
 }

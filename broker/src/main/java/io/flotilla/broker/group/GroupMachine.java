@@ -23,6 +23,8 @@ import io.flotilla.broker.group.classic.Membership;
 import io.flotilla.broker.group.classic.Rebalances;
 import io.flotilla.broker.group.classic.SyncCommand;
 import io.flotilla.broker.group.classic.SyncResult;
+import io.flotilla.broker.group.history.RebalanceLog;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
@@ -31,9 +33,11 @@ import io.flotilla.broker.internaltopic.CoordinatorMachine;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeGroupHistoryResponse;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.OffsetCommitKey;
+import io.flotilla.wire.message.RebalanceCause;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.TransactionMarker;
@@ -46,6 +50,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +79,7 @@ public final class GroupMachine implements CoordinatorMachine {
     private final CopiedOffsets copied;
     private final Retention retention;
     private final HeapAccount account;
+    private final RebalanceLog history;
     private boolean loading = true;
 
     /** @param maxBatchBytes how large a batch of the partition may be at the moment */
@@ -89,6 +95,7 @@ public final class GroupMachine implements CoordinatorMachine {
         this.logThrottle = new LogThrottle(clock);
         this.timers = timers;
         this.account = new HeapAccount(memory);
+        this.history = new RebalanceLog(clock, memory);
         this.ids = new GroupIds(groups, account);
         this.pending = new PendingOffsets(account::add);
         GroupContext context = new GroupContext(
@@ -99,9 +106,10 @@ public final class GroupMachine implements CoordinatorMachine {
                 new MetadataConfirmation(plugins.refreshed()),
                 plugins.background(),
                 ids,
-                account);
+                account,
+                history);
         this.pauses = new Pauses(groups, context, pending);
-        this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes, context::shouldPause);
+        this.rebalances = new Rebalances(groups, settings, clock, timers, maxBatchBytes, context::shouldPause, history);
         this.joins = new Joins(groups, settings, clock, random, rebalances, account);
         this.membership = new Membership(groups, rebalances);
         this.copied = new CopiedOffsets(groups, ids, pending, settings, clock, plugins.metadata());
@@ -173,7 +181,7 @@ public final class GroupMachine implements CoordinatorMachine {
                 : mixed.heartbeat(groupId, member, generation);
     }
 
-    /** @param reason for a log line; may be null */
+    /** @param reason the client's own (KIP-800); may be null */
     public Outcome<EachResult> leave(String groupId, List<MemberIdentity> members, String reason) {
         ClassicProtocol mixed = ids.classicMembersOf(groupId);
         return mixed == null ? membership.leave(groupId, members, reason) : mixed.leave(groupId, members);
@@ -191,6 +199,15 @@ public final class GroupMachine implements CoordinatorMachine {
 
     public Outcome<DescribeGroupPauseResponse> describePause(String groupId) {
         return Outcome.read(pauses.describe(groupId));
+    }
+
+    /** Returns a group's recent rebalances, and when it committed the topics that the caller may describe. */
+    public Outcome<DescribeGroupHistoryResponse> describeHistory(String groupId, Predicate<String> mayDescribe) {
+        return Outcome.read(offsets.withCommits(history.describe(groupId), groupId, mayDescribe));
+    }
+
+    RebalanceLog history() {
+        return history;
     }
 
     /** Stores the offsets that a mirror link read at its source; answers NON_EMPTY_GROUP if this cluster uses the group itself. */
@@ -371,6 +388,7 @@ public final class GroupMachine implements CoordinatorMachine {
 
     @Override
     public void unloaded() {
+        history.close();
         account.close();
     }
 
@@ -400,6 +418,9 @@ public final class GroupMachine implements CoordinatorMachine {
         if (value == null) {
             boolean keepsOffsets = known != null && !known.offsets.isEmpty();
             ids.replaceClassic(groupId, keepsOffsets ? new Group(groupId, known.offsets) : null);
+            if (!ids.exists(groupId)) {
+                history.forget(groupId);
+            }
         } else if (loading || known == null || known.protocolType == null) {
             // Once loaded, the record is a picture of what is here already, unless a group of another type becomes
             // classic.
@@ -427,7 +448,7 @@ public final class GroupMachine implements CoordinatorMachine {
     private Outcome<Void> rebalance(Group group, String reason) {
         Effects effects = new Effects();
         if (groups.get(group.id) == group && group.state() == GroupState.STABLE) {
-            rebalances.begin(group, reason, effects);
+            rebalances.begin(group, Trigger.of(RebalanceCause.OTHER, reason), effects);
         }
         return effects.answer(null);
     }

@@ -22,6 +22,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeGroupHistoryResponse;
 import io.flotilla.wire.message.OffsetCommitKey;
 import io.flotilla.wire.message.RedriveGroups;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The offsets that groups commit: kept, found, deleted, forgotten with time. */
@@ -220,13 +222,41 @@ final class Offsets {
 
     GroupActivity activity(String groupId) {
         Group group = Objects.requireNonNullElseGet(groups.get(groupId), () -> new Group(groupId));
-        GroupType type = ids.typeOf(groupId);
-        boolean hasMembers = type == null ? !group.members().isEmpty() : type.hasMembers(groupId);
-        long emptySince = type == null ? group.stateTimestamp() : type.assignedAt(groupId);
-        long lastUsedMs = hasMembers || hasPending(group) || pauses.isRequested(groupId)
+        long lastUsedMs = hasMembers(group) || hasPending(group) || pauses.isRequested(groupId)
                 ? GroupActivity.IN_USE
-                : Math.max(emptySince, group.offsets.lastCommitMs());
+                : Math.max(emptySince(group), group.offsets.lastCommitMs());
         return new GroupActivity(groupId, lastUsedMs, group.offsets.size());
+    }
+
+    /** Adds to a group's history when its last member left, and when it committed the topics that the caller may describe. */
+    DescribeGroupHistoryResponse withCommits(
+            DescribeGroupHistoryResponse.Builder history, String groupId, Predicate<String> mayDescribe) {
+        Group group = Objects.requireNonNullElseGet(groups.get(groupId), () -> new Group(groupId));
+        List<DescribeGroupHistoryResponse.Topic> commits = new ArrayList<>();
+        group.offsets.topics().forEach((topic, partitions) -> {
+            if (mayDescribe.test(topic)) {
+                commits.add(new DescribeGroupHistoryResponse.Topic(
+                        topic,
+                        partitions.entrySet().stream()
+                                .map(each -> new DescribeGroupHistoryResponse.Partition(
+                                        each.getKey(), each.getValue().commitTimestamp()))
+                                .toList()));
+            }
+        });
+        return history.emptySinceMs(hasMembers(group) ? 0 : Math.max(0, emptySince(group)))
+                .commitIntervalMs(group.offsets.commitIntervalMs())
+                .commits(commits)
+                .build();
+    }
+
+    private boolean hasMembers(Group group) {
+        GroupType type = ids.typeOf(group.id);
+        return type == null ? !group.members().isEmpty() : type.hasMembers(group.id);
+    }
+
+    private long emptySince(Group group) {
+        GroupType type = ids.typeOf(group.id);
+        return type == null ? group.stateTimestamp() : type.assignedAt(group.id);
     }
 
     boolean hasPending(Group group) {

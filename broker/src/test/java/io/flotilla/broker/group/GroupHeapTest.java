@@ -67,7 +67,9 @@ class GroupHeapTest {
         bed.loop.advance(SESSION_MS);
         assertThat(bed.heap.usedBytes()).isBetween((long) LARGE, 2L * LARGE);
         bed.loop.advance(2L * SESSION_MS);
-        assertThat(bed.heap.usedBytes()).as("an empty group").isLessThan(1_000);
+        assertThat(bed.heap.usedBytes())
+                .as("an empty group with two rebalances")
+                .isLessThan(2_000);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.flotilla.broker.features.coordinators;
 import io.flotilla.broker.api.group.ConsumerGroupDescribeHandler;
 import io.flotilla.broker.api.group.ConsumerGroupHeartbeatHandler;
 import io.flotilla.broker.api.group.DeleteGroupsHandler;
+import io.flotilla.broker.api.group.DescribeGroupHistoryHandler;
 import io.flotilla.broker.api.group.DescribeGroupPauseHandler;
 import io.flotilla.broker.api.group.DescribeGroupsHandler;
 import io.flotilla.broker.api.group.HeartbeatHandler;
@@ -153,6 +154,7 @@ public final class GroupComponent implements Component {
                 new ListIdleGroupsHandler(groups, parts.environment().clock()),
                 new DescribeGroupsHandler(groups),
                 describePause(),
+                new DescribeGroupHistoryHandler(groups),
                 new DeleteGroupsHandler(groups));
     }
 

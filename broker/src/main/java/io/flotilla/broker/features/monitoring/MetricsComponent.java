@@ -69,7 +69,8 @@ public final class MetricsComponent implements Component {
                                 lag,
                                 expired,
                                 topics,
-                                shares.series()),
+                                shares.series(),
+                                groups.coordinators().rebalanceSeries()),
                         parts.config().get(MetricsProperties.MAX_SERIES));
     }
 

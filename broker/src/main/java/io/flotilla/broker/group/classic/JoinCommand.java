@@ -11,7 +11,7 @@ import java.util.List;
  * @param protocols what the member can follow, best first
  * @param memberIdRequired a new dynamic member is sent back with an id first, so that lost answers leave no ghosts (KIP-394)
  * @param canSkipAssignment a returning static leader understands that it must not assign again (KIP-814)
- * @param reason for a log line; may be null (KIP-800)
+ * @param reason the client's own; may be null (KIP-800)
  */
 public record JoinCommand(
         String groupId,

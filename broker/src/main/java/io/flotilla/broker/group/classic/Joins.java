@@ -7,10 +7,13 @@ import io.flotilla.broker.coordinator.Held;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.RandomSource;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RebalanceCause;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Who may join a group, as whom, and whether that calls for a rebalance. */
 public final class Joins {
@@ -101,7 +104,7 @@ public final class Joins {
         Member member = group.member(memberId);
         if (member != null) {
             rebalances.remove(group, member, ErrorCode.GROUP_MAX_SIZE_REACHED, effects);
-            rebalances.left(group, "group.max.size reached", effects);
+            rebalances.left(group, Trigger.left(member.asCause(), "group.max.size reached"), effects);
         } else if (group.removePending(memberId)) {
             rebalances.completeIfAllJoined(group, effects);
         }
@@ -112,7 +115,8 @@ public final class Joins {
     private Outcome<JoinResult> askMembers(Group group, String memberId) {
         Effects effects = new Effects();
         if (group.state() == STABLE) {
-            rebalances.begin(group, "the members' other protocols are not known", effects);
+            rebalances.begin(
+                    group, Trigger.of(RebalanceCause.OTHER, "the members' other protocols are not known"), effects);
         }
         return effects.answer(JoinResult.failed(memberId, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
     }
@@ -170,24 +174,27 @@ public final class Joins {
         }
         group.grewDuringDelay |= group.inInitialDelay;
         group.add(member);
-        return await(group, member, "member " + member.id + " joins" + because(command), new Effects());
+        return await(group, member, trigger(RebalanceCause.JOINED, member, command), new Effects());
     }
 
     private Outcome<JoinResult> rejoin(Group group, Member member, JoinCommand command) {
         Effects effects = new Effects();
         // A client that lost its connection asks again: the question it no longer listens for is closed.
         rebalances.dismiss(member, ErrorCode.REBALANCE_IN_PROGRESS, effects);
+        RebalanceCause cause = Subscription.changes(group, member, command.protocols())
+                ? RebalanceCause.SUBSCRIPTION
+                : RebalanceCause.REJOINED;
         group.changeProtocols(member, command.protocols());
         member.sessionTimeoutMs = command.sessionTimeoutMs();
         member.rebalanceTimeoutMs = command.rebalanceTimeoutMs();
-        return await(group, member, "member " + member.id + " joins again" + because(command), effects);
+        return await(group, member, trigger(cause, member, command), effects);
     }
 
-    private Outcome<JoinResult> await(Group group, Member member, String reason, Effects effects) {
+    private Outcome<JoinResult> await(Group group, Member member, Trigger trigger, Effects effects) {
         Held<JoinResult> answer = new Held<>();
         member.joining = answer;
         rebalances.sessions().touch(group, member);
-        rebalances.joined(group, reason, effects);
+        rebalances.joined(group, trigger, effects);
         return effects.hold(answer);
     }
 
@@ -209,7 +216,7 @@ public final class Joins {
             rebalances.sessions().touch(group, next);
             return effects.answer(takeOver(group, next, formerLeader, command.canSkipAssignment()));
         }
-        return await(group, next, "static member " + identity.instanceId() + " is back" + because(command), effects);
+        return await(group, next, trigger(RebalanceCause.JOINED, next, command), effects);
     }
 
     /**
@@ -229,21 +236,23 @@ public final class Joins {
                 leads ? group.membersForLeader() : List.of());
     }
 
-    private static Member newMember(MemberIdentity identity, JoinCommand command) {
-        return new Member(
+    private Member newMember(MemberIdentity identity, JoinCommand command) {
+        Member member = new Member(
                 identity,
                 command.clientId(),
                 command.clientHost(),
                 command.sessionTimeoutMs(),
                 command.rebalanceTimeoutMs(),
                 command.protocols());
+        member.joinedMs = clock.millis();
+        return member;
     }
 
     private static Outcome<JoinResult> refuse(String memberId, ErrorCode error) {
         return Outcome.read(JoinResult.failed(memberId, error));
     }
 
-    private static String because(JoinCommand command) {
-        return command.reason() == null ? "" : ": " + command.reason();
+    private static Trigger trigger(RebalanceCause cause, Member member, JoinCommand command) {
+        return new Trigger(cause, member.asCause(), Objects.toString(command.reason(), ""));
     }
 }

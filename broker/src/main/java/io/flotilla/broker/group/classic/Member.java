@@ -1,6 +1,7 @@
 package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.coordinator.Held;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.memory.HeapSize;
 import java.util.List;
 
@@ -32,6 +33,9 @@ public final class Member {
     boolean isRemembered;
     /** Whether its first join is still unanswered: it does not know its id and cannot send heartbeats. */
     boolean isNew;
+
+    /** When it joined, in milliseconds since the epoch; 0 if under an earlier coordinator. */
+    long joinedMs;
 
     /** It has shown that it holds no partitions. Only true while {@link Group#paused}. */
     boolean confirmedPause;
@@ -69,6 +73,11 @@ public final class Member {
 
     static long heapBytes(List<Protocol> protocols) {
         return HeapSize.of(protocols, Protocol::heapBytes) + (long) PROTOCOL_BYTES * protocols.size();
+    }
+
+    /** Describes the member as the cause of a rebalance. */
+    Trigger.Member asCause() {
+        return new Trigger.Member(id, new Trigger.Client(clientId, clientHost), joinedMs, rebalanceTimeoutMs);
     }
 
     boolean isStatic() {

@@ -2,6 +2,7 @@ package io.flotilla.broker.group.classic;
 
 import io.flotilla.broker.coordinator.Held;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
@@ -78,20 +79,20 @@ public final class Membership {
             return Outcome.read(EachResult.of(Collections.nCopies(leaving.size(), ErrorCode.UNKNOWN_MEMBER_ID)));
         }
         Effects effects = new Effects();
-        int before = group.members().size();
+        List<Member> departed = new ArrayList<>();
         List<ErrorCode> results = new ArrayList<>(leaving.size());
         for (MemberIdentity identity : leaving) {
-            results.add(leave(group, identity, effects));
+            results.add(leave(group, identity, departed, effects));
         }
-        if (group.members().size() < before) {
-            rebalances.left(group, "members left" + (reason == null ? "" : ": " + reason), effects);
+        if (!departed.isEmpty()) {
+            rebalances.left(group, Trigger.left(departed.get(0).asCause(), reason), effects);
         } else {
             rebalances.completeIfAllJoined(group, effects); // Perhaps it waited for one who was about to join.
         }
         return effects.answer(EachResult.of(results));
     }
 
-    private ErrorCode leave(Group group, MemberIdentity identity, Effects effects) {
+    private ErrorCode leave(Group group, MemberIdentity identity, List<Member> departed, Effects effects) {
         if (group.removePending(identity.memberId())) {
             rebalances.sessions().end(group, identity.memberId());
             return ErrorCode.NONE;
@@ -103,7 +104,9 @@ public final class Membership {
         }
         ErrorCode error = group.check(known);
         if (error == ErrorCode.NONE) {
-            rebalances.remove(group, group.member(known.memberId()), ErrorCode.UNKNOWN_MEMBER_ID, effects);
+            Member member = group.member(known.memberId());
+            departed.add(member);
+            rebalances.remove(group, member, ErrorCode.UNKNOWN_MEMBER_ID, effects);
         }
         return error;
     }

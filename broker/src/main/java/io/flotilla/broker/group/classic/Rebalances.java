@@ -9,7 +9,10 @@ import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.group.history.RebalanceLog;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RebalanceCause;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -36,19 +39,23 @@ public final class Rebalances {
     /** Takes a group's id and {@link Group#paused}. */
     private final BiPredicate<String, Boolean> isPaused;
 
+    private final RebalanceLog history;
+
     public Rebalances(
             Map<String, Group> groups,
             GroupSettings settings,
             Clock clock,
             Timers timers,
             IntSupplier maxBatchBytes,
-            BiPredicate<String, Boolean> isPaused) {
+            BiPredicate<String, Boolean> isPaused,
+            RebalanceLog history) {
         this.groups = groups;
         this.settings = settings;
         this.clock = clock;
         this.timers = timers;
         this.maxBatchBytes = maxBatchBytes;
         this.isPaused = isPaused;
+        this.history = history;
         this.sessions = new Sessions(timers, this::sessionEnded);
     }
 
@@ -57,11 +64,11 @@ public final class Rebalances {
     }
 
     /** A member has joined, perhaps with other protocols: rebalance, or complete the rebalance under way if it was the last. */
-    void joined(Group group, String reason, Effects effects) {
+    void joined(Group group, Trigger trigger, Effects effects) {
         if (group.state() == PREPARING_REBALANCE) {
             completeIfAllJoined(group, effects);
         } else {
-            begin(group, reason, effects);
+            begin(group, trigger, effects);
         }
     }
 
@@ -74,10 +81,13 @@ public final class Rebalances {
     }
 
     /** Members were taken out: the rest share the work anew. */
-    void left(Group group, String reason, Effects effects) {
+    void left(Group group, Trigger trigger, Effects effects) {
         switch (group.state()) {
-            case STABLE, COMPLETING_REBALANCE -> begin(group, reason, effects);
-            case PREPARING_REBALANCE -> completeIfAllJoined(group, effects);
+            case STABLE, COMPLETING_REBALANCE -> begin(group, trigger, effects);
+            case PREPARING_REBALANCE -> {
+                history.amend(group.id, trigger, group.members().size());
+                completeIfAllJoined(group, effects);
+            }
             case EMPTY -> {}
         }
     }
@@ -91,8 +101,9 @@ public final class Rebalances {
     }
 
     /** Asks all members to join again. */
-    public void begin(Group group, String reason, Effects effects) {
-        LOG.info("group {}: rebalance after generation {}: {}", group.id, group.generation, reason);
+    public void begin(Group group, Trigger trigger, Effects effects) {
+        LOG.info("group {}: rebalance after generation {}: {}", group.id, group.generation, trigger);
+        history.add(group.id, "classic", trigger, group.members().size());
         if (group.state() == COMPLETING_REBALANCE) {
             cancelSyncs(group, ErrorCode.REBALANCE_IN_PROGRESS, effects);
         }
@@ -130,11 +141,14 @@ public final class Rebalances {
         }
         // No member of a stable group waits for a response, so these rebalances begin without effects.
         if (group.paused != shouldPause(group)) {
-            begin(group, group.paused ? "resumed" : "paused", new Effects());
+            begin(group, Trigger.of(group.paused ? RebalanceCause.RESUMED : RebalanceCause.PAUSED, ""), new Effects());
         } else if (group.paused && !group.unsynced.contains(member.id)) {
             member.confirmedPause = ClassicPause.hasRevoked(group, member.id);
             if (!member.confirmedPause) {
-                begin(group, "paused, but member " + member.id + " still claims partitions", new Effects());
+                begin(
+                        group,
+                        new Trigger(RebalanceCause.OTHER, member.asCause(), "still claims partitions during a pause"),
+                        new Effects());
             }
         }
     }
@@ -156,7 +170,10 @@ public final class Rebalances {
         }
         if (!record(group, STABLE, effects)) {
             cancelSyncs(group, ErrorCode.UNKNOWN_SERVER_ERROR, effects);
-            begin(group, "the assignment does not fit a batch of __consumer_offsets", effects);
+            begin(
+                    group,
+                    Trigger.of(RebalanceCause.OTHER, "the assignment does not fit a batch of __consumer_offsets"),
+                    effects);
             return;
         }
         for (Member member : group.members()) {
@@ -248,6 +265,10 @@ public final class Rebalances {
             if (member.joining == null && !member.isStatic()) {
                 LOG.info("group {}: member {} did not join again in time", group.id, member.id);
                 remove(group, member, ErrorCode.UNKNOWN_MEMBER_ID, effects);
+                history.amend(
+                        group.id,
+                        tooLate(member, "did not join again in time"),
+                        group.members().size());
             }
         }
         if (group.members().isEmpty()) {
@@ -296,10 +317,15 @@ public final class Rebalances {
         Group group = groups.get(groupId);
         if (group != null && group.generation == generation && !group.unsynced.isEmpty()) {
             List<String> late = List.copyOf(group.unsynced);
+            Trigger trigger = tooLate(group.member(late.get(0)), "no sync in time");
             late.forEach(id -> remove(group, group.member(id), ErrorCode.UNKNOWN_MEMBER_ID, effects));
-            left(group, "no sync from " + late + " in time", effects);
+            left(group, trigger, effects);
         }
         return effects.answer(null);
+    }
+
+    private static Trigger tooLate(Member member, String reason) {
+        return new Trigger(RebalanceCause.POLL_INTERVAL, member.asCause(), reason);
     }
 
     private void stopAwaitingSyncs(Group group) {
@@ -329,9 +355,8 @@ public final class Rebalances {
         if (group.removePending(memberId)) {
             completeIfAllJoined(group, effects);
         } else if (member != null && !member.isWaiting()) {
-            String reason = "member " + memberId + " gave no sign of life for its session timeout";
             remove(group, member, ErrorCode.UNKNOWN_MEMBER_ID, effects);
-            left(group, reason, effects);
+            left(group, new Trigger(RebalanceCause.SESSION_EXPIRED, member.asCause(), ""), effects);
         }
         return effects.answer(null);
     }

@@ -3,7 +3,9 @@ package io.flotilla.broker.group.classic;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -29,6 +31,17 @@ public final class Subscription {
             }
         }
         return all;
+    }
+
+    /** Returns whether a member's new protocols name other topics than its present ones. */
+    static boolean changes(Group group, Member member, List<Protocol> protocols) {
+        Set<String> before = new HashSet<>();
+        Set<String> after = new HashSet<>();
+        return PROTOCOL_TYPE.equals(group.protocolType)
+                && !protocols.isEmpty()
+                && addTopics(member.metadata(protocols.get(0).name()), before)
+                && addTopics(protocols.get(0).metadata(), after)
+                && !before.equals(after);
     }
 
     private static boolean addTopics(byte[] metadata, Set<String> topics) {

@@ -167,7 +167,7 @@ final class ClassicMembers implements ClassicProtocol {
             }
         }
         if (!leaving.isEmpty()) {
-            groups.remove(change, leaving, "left");
+            groups.remove(change, leaving);
         }
         return change.finish(new EachResult(ErrorCode.NONE, results));
     }

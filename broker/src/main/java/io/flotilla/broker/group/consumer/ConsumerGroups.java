@@ -106,7 +106,7 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
 
     private void leave(Change<ConsumerState, ConsumerMember, PartitionId> change, String memberId, int epoch) {
         if (epoch == HeartbeatChecks.LEAVING) {
-            remove(change, List.of(memberId), "left");
+            remove(change, List.of(memberId));
             return;
         }
         statics.park(change, memberId);

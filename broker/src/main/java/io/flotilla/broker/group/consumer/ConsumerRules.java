@@ -3,6 +3,7 @@ package io.flotilla.broker.group.consumer;
 import io.flotilla.broker.config.GroupConfig;
 import io.flotilla.broker.group.assignor.Assignor;
 import io.flotilla.broker.group.assignor.Subscriber;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.group.membership.GroupLimits;
 import io.flotilla.broker.group.membership.GroupRules;
 import io.flotilla.broker.group.membership.Roster;
@@ -57,6 +58,11 @@ final class ConsumerRules implements GroupRules<ConsumerState, ConsumerMember, P
     @Override
     public Optional<ConsumerState> pausedState(ConsumerState state) {
         return Optional.of(new ConsumerState(PAUSED_HASH, state.matches()));
+    }
+
+    @Override
+    public Trigger.Client client(ConsumerMember member) {
+        return new Trigger.Client(member.clientId(), member.clientHost());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.flotilla.broker.coordinator.Delivery;
 import io.flotilla.broker.coordinator.HeapAccount;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.wire.message.ConsumerGroupTargetAssignmentMetadataValue;
 import io.flotilla.wire.message.Message;
 import io.netty.buffer.Unpooled;
@@ -28,6 +29,7 @@ public final class Change<G, M, T extends Comparable<T>> {
     private final boolean isNew;
     private Roster<G, M, T> group;
     private boolean assignmentOutdated;
+    private @Nullable Trigger trigger;
 
     /** @param isNew whether no group of any type has this id yet */
     Change(GroupFormat<G, M, T> format, Roster<G, M, T> group, HeapAccount heap, boolean isNew) {
@@ -88,6 +90,20 @@ public final class Change<G, M, T extends Comparable<T>> {
     /** Makes the next {@link MemberGroups#advance} raise the group epoch. */
     public void requireAssignment() {
         assignmentOutdated = true;
+    }
+
+    /** Like {@link #requireAssignment()}, and names the cause for the group's history. */
+    void requireAssignment(Trigger cause) {
+        trigger = cause;
+        requireAssignment();
+    }
+
+    /** Returns the cause that {@link #requireAssignment(Trigger)} named, once. */
+    @Nullable
+    Trigger takeTrigger() {
+        Trigger taken = trigger;
+        trigger = null;
+        return taken;
     }
 
     /** Adds records and deliveries that concern something other than this group's roster. */

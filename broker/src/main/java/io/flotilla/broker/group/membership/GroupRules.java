@@ -1,5 +1,6 @@
 package io.flotilla.broker.group.membership;
 
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.metadata.MetadataImage;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,9 @@ public interface GroupRules<G, M, T extends Comparable<T>> {
     default Optional<G> pausedState(G state) {
         return Optional.empty();
     }
+
+    /** Returns the client that a member runs in. */
+    Trigger.Client client(M member);
 
     /** Returns whether this change of a member calls for a new target assignment. */
     boolean affectsAssignment(M before, M after);

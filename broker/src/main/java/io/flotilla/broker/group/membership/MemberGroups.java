@@ -5,14 +5,15 @@ import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.GroupContext;
 import io.flotilla.broker.group.GroupType;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RebalanceCause;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,16 +35,21 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
     private final GroupRules<G, M, T> rules;
     private final Targets<G, M, T> targets;
     private final Map<String, Roster<G, M, T>> groups = new TreeMap<>();
-    private final Set<TimerKey> deadlines = new HashSet<>();
+
+    /** The running timers, with the time at which each was first set. For a session, that is when the member joined; 0 if before loading. */
+    private final Map<TimerKey, Long> deadlines = new HashMap<>();
 
     /** The reasons for which a timer removes a member. */
     public enum Deadline {
-        SESSION("sent no heartbeat within its session timeout"),
-        REBALANCE("did not complete its part of a rebalance within its rebalance timeout");
+        SESSION(RebalanceCause.SESSION_EXPIRED, "sent no heartbeat within its session timeout"),
+        REBALANCE(
+                RebalanceCause.POLL_INTERVAL, "did not complete its part of a rebalance within its rebalance timeout");
 
+        private final RebalanceCause cause;
         private final String reason;
 
-        Deadline(String reason) {
+        Deadline(RebalanceCause cause, String reason) {
+            this.cause = cause;
             this.reason = reason;
         }
     }
@@ -54,7 +60,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         this.context = context;
         this.format = format;
         this.rules = rules;
-        this.targets = new Targets<>(context, rules, id -> groups.containsKey(id) ? open(id, false) : null);
+        this.targets = new Targets<>(context, rules, id -> groups.containsKey(id) ? open(id, false) : null, this::name);
     }
 
     /**
@@ -114,7 +120,8 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         if (!member.equals(known)) {
             change.putMember(memberId, member);
             if (known == null || rules.affectsAssignment(known, member)) {
-                change.requireAssignment();
+                RebalanceCause cause = known == null ? RebalanceCause.JOINED : RebalanceCause.SUBSCRIPTION;
+                change.requireAssignment(trigger(cause, change.group(), memberId));
             }
         }
         targets.advance(change, image, before.members().isEmpty() ? limits.initialDelayMs() : 0);
@@ -133,20 +140,35 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
     }
 
     /**
-     * Removes members and has the others share what they held.
+     * Removes members that leave, at least one, and has the others share what they held.
      *
-     * @param reason completes "member x ..." in a log line
      * @throws CoordinatorException UNKNOWN_MEMBER_ID
      */
-    public final void remove(Change<G, M, T> change, Collection<String> memberIds, String reason) {
+    public final void remove(Change<G, M, T> change, Collection<String> memberIds) {
+        remove(change, memberIds, RebalanceCause.LEFT, "left");
+    }
+
+    private void remove(Change<G, M, T> change, Collection<String> memberIds, RebalanceCause cause, String reason) {
         String groupId = change.group().id();
+        Trigger trigger = trigger(cause, change.group(), memberIds.iterator().next());
         for (String memberId : memberIds) {
             change.group().requireMember(memberId);
             drop(change, memberId);
             change.onFinish(() -> LOG.info("group {}: member {} {}", groupId, memberId, reason));
         }
-        change.requireAssignment();
+        change.requireAssignment(trigger);
         membersRemoved(change);
+    }
+
+    private Trigger trigger(RebalanceCause cause, Roster<G, M, T> group, String memberId) {
+        M member = group.requireMember(memberId);
+        long joinedMs = deadlines.getOrDefault(
+                new TimerKey(name(), group.id(), memberId, Deadline.SESSION),
+                context.clock().millis());
+        return new Trigger(
+                cause,
+                new Trigger.Member(memberId, rules.client(member), joinedMs, rules.rebalanceTimeoutMs(member)),
+                "");
     }
 
     /** Completes {@link #remove}, also after a timeout. */
@@ -172,7 +194,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         TimerKey key = new TimerKey(name(), change.group().id(), memberId, deadline);
         change.onFinish(() -> {
             if (timeoutMs > 0) {
-                deadlines.add(key);
+                deadlines.putIfAbsent(key, context.clock().millis());
                 context.timers().schedule(key, timeoutMs, () -> expire(key));
             } else {
                 deadlines.remove(key);
@@ -182,7 +204,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
     }
 
     public final boolean hasDeadline(String groupId, String memberId, Deadline deadline) {
-        return deadlines.contains(new TimerKey(name(), groupId, memberId, deadline));
+        return deadlines.containsKey(new TimerKey(name(), groupId, memberId, deadline));
     }
 
     /** Gives every member a full session, and those that are revoking a full rebalance timeout. */
@@ -238,13 +260,13 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
     }
 
     private Outcome<?> expire(TimerKey key) {
-        deadlines.remove(key);
         Roster<G, M, T> group = groups.get(key.groupId());
         if (group == null || !group.members().containsKey(key.memberId())) {
+            deadlines.remove(key);
             return Outcome.read(false);
         }
         Change<G, M, T> change = draft(group);
-        remove(change, List.of(key.memberId()), key.deadline().reason);
+        remove(change, List.of(key.memberId()), key.deadline().cause, key.deadline().reason);
         return change.finish(true);
     }
 
@@ -264,6 +286,9 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
         } else {
             groups.remove(key.groupId());
             targets.forget(key.groupId());
+            if (!context.ids().exists(key.groupId())) {
+                context.rebalances().forget(key.groupId());
+            }
         }
     }
 
@@ -274,6 +299,7 @@ public abstract class MemberGroups<G, M, T extends Comparable<T>> implements Gro
             startDeadlines(timersOnly);
             timersOnly.finish(true);
         }
+        deadlines.replaceAll((key, since) -> 0L);
     }
 
     @Override

@@ -2,13 +2,16 @@ package io.flotilla.broker.group.membership;
 
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.GroupContext;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.wire.message.RebalanceCause;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +26,7 @@ final class Targets<G, M, T extends Comparable<T>> {
     private final GroupContext context;
     private final GroupRules<G, M, T> rules;
     private final Function<String, @Nullable Change<G, M, T>> drafts;
+    private final Supplier<String> type;
     private final Map<String, Plan> plans = new HashMap<>();
 
     /** What is known about a group outside the log. Its identity tells a group from a later one with the same id. */
@@ -44,7 +48,12 @@ final class Targets<G, M, T extends Comparable<T>> {
     }
 
     /** @param drafts starts a change of a group; returns null if there is no such group */
-    Targets(GroupContext context, GroupRules<G, M, T> rules, Function<String, @Nullable Change<G, M, T>> drafts) {
+    Targets(
+            GroupContext context,
+            GroupRules<G, M, T> rules,
+            Function<String, @Nullable Change<G, M, T>> drafts,
+            Supplier<String> type) {
+        this.type = type;
         this.context = context;
         this.rules = rules;
         this.drafts = drafts;
@@ -76,6 +85,9 @@ final class Targets<G, M, T extends Comparable<T>> {
             if (hasPausedState(change.group())) {
                 plan.pausedEpoch = change.group().epoch();
             }
+            Trigger trigger = trigger(change, paused.isPresent());
+            int members = change.group().members().size();
+            change.onFinish(() -> context.rebalances().add(groupId, type.get(), trigger, members));
             change.putEpoch(change.group().epoch() + 1, state);
         }
         if (change.group().epoch() > change.group().targetEpoch()) {
@@ -99,6 +111,17 @@ final class Targets<G, M, T extends Comparable<T>> {
         // A static member that is away may have left in any epoch.
         int epoch = memberEpoch == StaticMembers.AWAY ? 1 : memberEpoch;
         return context.isPaused(group.id()) || hasPausedState(group) || epoch <= planOf(group).pausedEpoch;
+    }
+
+    /** Returns why the group epoch is about to rise. */
+    private Trigger trigger(Change<G, M, T> change, boolean paused) {
+        Trigger named = change.takeTrigger();
+        if (paused != hasPausedState(change.group())) {
+            return Trigger.of(paused ? RebalanceCause.PAUSED : RebalanceCause.RESUMED, "");
+        }
+        return named != null
+                ? named
+                : Trigger.of(change.isAssignmentOutdated() ? RebalanceCause.OTHER : RebalanceCause.TOPICS, "");
     }
 
     private Plan planOf(Roster<G, M, T> group) {

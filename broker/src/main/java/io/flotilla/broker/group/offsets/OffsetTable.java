@@ -17,6 +17,12 @@ public final class OffsetTable {
     private final SortedMap<String, SortedMap<Integer, CommittedOffset>> topics = new TreeMap<>();
 
     private long lastCommitMs;
+    private long commitIntervalMs;
+
+    /** Returns the time between the last two commits of the partition that was committed last; 0 if it had only one. */
+    public long commitIntervalMs() {
+        return commitIntervalMs;
+    }
 
     /** Returns the time of the latest commit, in milliseconds since the epoch; 0 if there was none. */
     public long lastCommitMs() {
@@ -46,7 +52,8 @@ public final class OffsetTable {
         lastCommitMs = Math.max(lastCommitMs, offset.commitTimestamp());
         SortedMap<Integer, CommittedOffset> partitions = topics.computeIfAbsent(topic, name -> new TreeMap<>());
         CommittedOffset sibling = partitions.isEmpty() ? offset : partitions.get(partitions.firstKey());
-        partitions.put(partition, offset.sharingWith(sibling));
+        CommittedOffset before = partitions.put(partition, offset.sharingWith(sibling));
+        commitIntervalMs = before == null ? 0 : Math.max(0, offset.commitTimestamp() - before.commitTimestamp());
         return growth;
     }
 

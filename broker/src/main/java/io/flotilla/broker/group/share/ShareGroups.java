@@ -61,7 +61,7 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         ShareGroupHeartbeatResponse.Builder response =
                 ShareGroupHeartbeatResponse.builder().memberId(memberId);
         if (request.memberEpoch() == LEAVE_EPOCH) {
-            remove(change, List.of(memberId), "left");
+            remove(change, List.of(memberId));
             return change.finish(response.memberEpoch(LEAVE_EPOCH).build());
         }
         ShareMember known = change.group().members().get(memberId);

@@ -1,6 +1,7 @@
 package io.flotilla.broker.group.share;
 
 import io.flotilla.broker.config.GroupConfig;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.group.membership.GroupLimits;
 import io.flotilla.broker.group.membership.GroupRules;
 import io.flotilla.broker.group.membership.Roster;
@@ -46,6 +47,11 @@ public final class ShareRules implements GroupRules<Long, ShareMember, Partition
     @Override
     public Long refresh(Roster<Long, ShareMember, PartitionId> group, MetadataImage image) {
         return TopicPartitions.hash(topics(group), image);
+    }
+
+    @Override
+    public Trigger.Client client(ShareMember member) {
+        return new Trigger.Client(member.clientId(), member.clientHost());
     }
 
     @Override

@@ -162,7 +162,7 @@ public final class StreamsGroups extends MemberGroups<Application, StreamsGroupM
             Change<Application, StreamsGroupMemberMetadataValue, TaskCopy> change,
             StreamsGroupHeartbeatRequest request) {
         if (request.memberEpoch() == HeartbeatRequests.LEAVE) {
-            remove(change, List.of(request.memberId()), "left");
+            remove(change, List.of(request.memberId()));
         } else {
             statics.park(change, request.memberId());
         }

@@ -6,6 +6,7 @@ import static io.flotilla.broker.group.streams.TaskCopy.Role.WARMUP;
 
 import io.flotilla.broker.config.GroupConfig;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.group.membership.GroupLimits;
 import io.flotilla.broker.group.membership.GroupRules;
 import io.flotilla.broker.group.membership.Roster;
@@ -75,6 +76,11 @@ final class StreamsRules implements GroupRules<Application, StreamsGroupMemberMe
     }
 
     /** The assignor also looks at the process id, but that never changes. */
+    @Override
+    public Trigger.Client client(StreamsGroupMemberMetadataValue member) {
+        return new Trigger.Client(member.clientId(), member.clientHost());
+    }
+
     @Override
     public boolean affectsAssignment(StreamsGroupMemberMetadataValue before, StreamsGroupMemberMetadataValue after) {
         return before.topologyEpoch() != after.topologyEpoch()

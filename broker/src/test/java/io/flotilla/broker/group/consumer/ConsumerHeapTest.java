@@ -73,8 +73,8 @@ class ConsumerHeapTest {
     void aGroupCountsTheSameAfterAFailoverAndNothingOnceItIsDeleted() {
         Client second = bed.client("b");
         bed.settle(first, second);
-        long used = bed.heap.usedBytes();
-        assertThat(used).isPositive();
+        long used = bed.heap.largest(1).get(0).bytes();
+        assertThat(bed.heap.usedBytes()).as("with its rebalances").isGreaterThan(used);
         bed.failOver();
         assertThat(bed.heap.usedBytes()).isEqualTo(used);
 
