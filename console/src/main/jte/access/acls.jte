@@ -1,8 +1,9 @@
 @import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.console.access.Acl
+@import io.flotilla.console.access.AclPages
 @import io.flotilla.console.web.*
 @param Visit visit
-@param Part<Paging<Acl>> model
+@param Part<AclPages.Model> model
 @template.access.frame(visit = visit, title = "ACLs", content = @`
   @template.ui.missing(what = "the ACLs", part = model)
   @if(!model.isMissing())
@@ -11,22 +12,23 @@
       <button>Search</button>
     </form>
     <section class="card">
-      @if(model.get().total() > 0)
+      @if(model.get().acls().total() > 0)
         <div class="table"><table>
           <thead><tr><th>User or group</th><th>Operation</th><th>Resource</th><th class="wide-only">Host</th><th><span class="hidden-label">Actions</span></th></tr></thead>
           <tbody>
-          @for(Acl acl : model.get().items())
+          @for(Acl acl : model.get().acls().items())
             <tr>
               <td class="wrap">${acl.user().equals("*") ? "* (all)" : acl.user()}</td>
               <td><span class="badge ${acl.deny() ? "bad" : "ok"}">${acl.deny() ? "Deny" : "Allow"}</span> ${Acl.words(acl.operation())}</td>
-              <td class="wrap"><span class="muted">${Acl.words(acl.type())}${acl.prefixed() ? " prefix" : ""}</span> <bdi>${acl.name()}</bdi></td>
+              <td class="wrap"><span class="muted">${Acl.words(acl.type())}${acl.prefixed() ? " prefix" : ""}</span> <bdi>${acl.name()}</bdi>
+                @if(!model.get().warnings().get(acl).isEmpty())<div><span class="badge warn">Warning</span> ${model.get().warnings().get(acl)}</div>@endif</td>
               <td class="wide-only">${acl.host().equals("*") ? "Any" : acl.host()}</td>
               <td class="num">@if(!visit.readOnly() && visit.may().onCluster(Operation.ALTER))<a href="/acls/delete${acl.query()}">Delete</a>@endif</td>
             </tr>
           @endfor
           </tbody>
         </table></div>
-        @template.ui.pager(visit = visit, paging = model.get())
+        @template.ui.pager(visit = visit, paging = model.get().acls())
       @elseif(!visit.text("q").isBlank())
         @template.ui.empty(title = "No ACL matches", content = @`Change the search, or <a href="/acls">show all ACLs</a>.`)
       @else

@@ -3,6 +3,7 @@ package io.flotilla.cli;
 import io.flotilla.cli.options.PartitionName;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.records.ProduceCommand;
+import io.flotilla.client.records.Partitioning;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Clock;
@@ -31,6 +32,9 @@ final class Converters {
         add(root, boolean.class, Boolean.class, text -> oneOf(text, List.of(true, false)));
         argumentTypes(root).filter(Class::isEnum).distinct().forEach(type -> addEnum(root, type));
         root.registerConverter(ProduceCommand.Acks.class, ProduceCommand.Acks::of)
+                .registerConverter(Partitioning.class, name -> Partitioning.named(name)
+                        .orElseThrow(
+                                () -> new TypeConversionException("'" + name + "' is neither java nor librdkafka")))
                 .registerConverter(PartitionName.class, PartitionName::of)
                 .registerConverter(Instant.class, new TimeArgument(Clock.system(ZoneId.systemDefault())));
     }

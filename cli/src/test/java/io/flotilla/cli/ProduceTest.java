@@ -91,7 +91,8 @@ class ProduceTest extends CommandFixture {
             assertThat(err())
                     .isEqualTo(
                             "flotilla: line 2 has no key separator ':'\nflotilla: 1 of the 2 lines read so far were written\n"
-                                    + "flotilla: not written: lines 2 to the end\n");
+                                    + "flotilla: not written: lines 2 to the end\n"
+                                    + "flotilla: to continue, pipe the same input through `tail -n +2`\n");
         }
     }
 

@@ -7,7 +7,7 @@ import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
-import io.flotilla.client.admin.AccessExplainer;
+import io.flotilla.client.admin.AclCheck;
 import io.flotilla.client.admin.Acls;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.message.CreateAclsRequest.Creation;
@@ -51,7 +51,11 @@ public final class AclCommand implements Runnable {
         List<Filter> filters = options.listingFilters();
         try (KafkaClient client = cluster.connect()) {
             Acls acls = new Acls(client);
-            print(filters.stream().flatMap(filter -> acls.list(filter).stream()).toList(), json);
+            List<Creation> found = filters.stream()
+                    .flatMap(filter -> acls.list(filter).stream())
+                    .toList();
+            print(found, json);
+            warn(client, found);
         }
     }
 
@@ -62,9 +66,7 @@ public final class AclCommand implements Runnable {
             new Acls(client).create(acls);
             spec.commandLine().getOut().println("Created:");
             print(acls, false);
-            new AccessExplainer(client)
-                    .warning(acls.get(0).principal())
-                    .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + Escapes.line(warning)));
+            warn(client, acls);
         }
     }
 
@@ -82,6 +84,13 @@ public final class AclCommand implements Runnable {
             spec.commandLine().getOut().println("Deleted:");
             print(deleted, false);
         }
+    }
+
+    private void warn(KafkaClient client, List<Creation> acls) {
+        spec.commandLine().getOut().flush();
+        new AclCheck(client)
+                .warnings(acls)
+                .forEach(warning -> spec.commandLine().getErr().println("warning: " + Escapes.line(warning)));
     }
 
     private void print(List<Creation> acls, boolean json) {

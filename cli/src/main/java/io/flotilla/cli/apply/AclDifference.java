@@ -5,7 +5,7 @@ import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.cli.apply.Change.Step;
-import io.flotilla.client.admin.AccessExplainer;
+import io.flotilla.client.admin.AclCheck;
 import io.flotilla.client.admin.Acls;
 import io.flotilla.wire.message.CreateAclsRequest.Creation;
 import io.flotilla.wire.message.DeleteAclsRequest.Filter;
@@ -21,13 +21,13 @@ final class AclDifference {
     private final Planner planner;
     private final Plan plan;
     private final boolean allowsLockout;
-    private final AccessExplainer explainer;
+    private final AclCheck check;
 
     AclDifference(Planner planner, boolean allowsLockout) {
         this.planner = planner;
         this.plan = planner.plan;
         this.allowsLockout = allowsLockout;
-        this.explainer = new AccessExplainer(planner.client);
+        this.check = new AclCheck(planner.client);
     }
 
     void add() {
@@ -73,6 +73,7 @@ final class AclDifference {
                 acl.allows() ? Step.CREATE_ALLOWANCE : Step.CREATE_DENIAL,
                 acl,
                 locksOut,
+                check.warnings(List.of(creation)),
                 acls -> acls.create(List.of(creation)));
     }
 
@@ -92,19 +93,17 @@ final class AclDifference {
         if (decidesOnAlter(acl) || (isOnCluster(acl) && !acl.allows())) {
             step = acl.allows() ? Step.DELETE_CLUSTER_ALLOWANCE : Step.DELETE_CLUSTER_DENIAL;
         }
-        add(step, acl, locksOut, acls -> acls.delete(List.of(exactly)));
+        add(step, acl, locksOut, List.of(), acls -> acls.delete(List.of(exactly)));
     }
 
     /** Brokers map logins to principals, and no standard request tells the result. So every principal that loses the right may be the caller or one of its groups. */
-    private void add(Step step, Acl acl, boolean locksOut, Consumer<Acls> request) {
+    private void add(Step step, Acl acl, boolean locksOut, List<String> mismatches, Consumer<Acls> request) {
         String warning = acl.principal() + " loses the right to manage ACLs";
         if (locksOut && !allowsLockout) {
             plan.problems.add(warning + "; if that does not lock you out, add --allow-lockout");
         }
         List<String> warnings = new ArrayList<>(locksOut ? List.of(warning) : List.of());
-        if (step == Step.CREATE_ALLOWANCE || step == Step.CREATE_DENIAL) {
-            explainer.warning(acl.principal().toString()).ifPresent(warnings::add);
-        }
+        warnings.addAll(mismatches);
         plan.changes.add(new Change(step, describe(acl), List.of(), warnings, validateOnly -> {
             if (!validateOnly) {
                 request.accept(new Acls(planner.client));

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -49,17 +50,32 @@ public final class Registries {
     }
 
     RegistryClient connect(@Nullable String option, BootstrapOption cluster) {
+        return configured(option, cluster).orElseGet(() -> own(cluster));
+    }
+
+    /** Like {@link #connect}, for a command that works without a registry. It asks brokers nothing that they would deny. */
+    Optional<RegistryClient> find(BootstrapOption cluster) {
+        return configured(null, cluster).or(() -> {
+            try (KafkaClient client = cluster.connect()) {
+                client.brokers().onMissingPart(warnings);
+                List<String> urls = OwnRegistry.mayFind(client) ? OwnRegistry.urls(client, security()) : List.of();
+                return urls.isEmpty() ? Optional.empty() : Optional.of(own(urls));
+            }
+        });
+    }
+
+    private Optional<RegistryClient> configured(@Nullable String option, BootstrapOption cluster) {
         if (config != null) {
             config.warnOfMisspellings(warnings);
         }
         if (option != null) {
-            return named("--registry", option);
+            return Optional.of(named("--registry", option));
         }
         String variable = cluster.isLocal() ? "" : Environment.of(spec).variable("FLOTILLA_REGISTRY");
         if (!property(URL).isEmpty() && (variable.isEmpty() || !isProfile())) {
-            return named(URL, property(URL));
+            return Optional.of(named(URL, property(URL)));
         }
-        return variable.isEmpty() ? own(cluster) : named("FLOTILLA_REGISTRY", variable);
+        return variable.isEmpty() ? Optional.empty() : Optional.of(named("FLOTILLA_REGISTRY", variable));
     }
 
     /** Returns a client for URLs. Messages name their origin, an option or a property. */
@@ -81,10 +97,9 @@ public final class Registries {
     }
 
     private RegistryClient own(BootstrapOption cluster) {
-        ClientSecurity kafka = security();
         List<String> urls;
         try (KafkaClient client = cluster.connect()) {
-            urls = OwnRegistry.urls(client, kafka);
+            urls = OwnRegistry.urls(client, security());
         } catch (ClientException e) {
             if (!e.isDenial()) {
                 throw e;
@@ -97,6 +112,11 @@ public final class Registries {
             throw new CommandException("this cluster has no schema registry\nturn it on with `flotilla cluster start"
                     + " --schema-registry` or the property schema.registry.listener, or name one with --registry URL");
         }
+        return own(urls);
+    }
+
+    private RegistryClient own(List<String> urls) {
+        ClientSecurity kafka = security();
         ClientSecurity.Tls tls = registryTls();
         String login = registryLogin();
         return client(urls, tls == null ? kafka.tls() : tls, () -> login == null ? inherited(kafka) : login);

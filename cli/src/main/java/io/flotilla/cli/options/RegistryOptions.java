@@ -1,6 +1,7 @@
 package io.flotilla.cli.options;
 
 import io.flotilla.schemas.client.RegistryClient;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,5 +27,10 @@ public final class RegistryOptions {
     /** Returns a client of the named registry, or else of the cluster's own. */
     public RegistryClient connect(BootstrapOption cluster) {
         return new Registries(spec, cluster.config(), cluster::warn).connect(url, cluster);
+    }
+
+    /** Like {@link #connect}, but prints nothing, and returns nothing if this user can find no registry. It may still fail. */
+    public Optional<RegistryClient> find(BootstrapOption cluster) {
+        return new Registries(spec, cluster.config(), warning -> {}).find(cluster);
     }
 }

@@ -9,7 +9,7 @@ import java.util.Arrays;
 /** The lines of an input as the bytes they are, whatever their encoding. They end with a newline, or carriage return and newline. */
 final class LineReader {
     /** Of a line there are some copies on its way to the broker, and a command has little memory. */
-    private static final int MAX_LINE_BYTES = 32 << 20;
+    static final int MAX_LINE_BYTES = 32 << 20;
 
     private final InputStream in;
     private final boolean keepsCarriageReturns;
@@ -22,6 +22,7 @@ final class LineReader {
     private int start;
     private int end;
     private long count;
+    private boolean unterminated;
 
     /** @param keepsCarriageReturns whether one before a newline is part of its line */
     LineReader(InputStream in, boolean keepsCarriageReturns) {
@@ -50,6 +51,7 @@ final class LineReader {
             }
             searched = end - start;
             if (!read()) {
+                unterminated |= start < end;
                 return start == end ? null : take(end, end);
             }
         }
@@ -63,6 +65,11 @@ final class LineReader {
             // The next read reports it.
             return false;
         }
+    }
+
+    /** Whether the input ended within the last line. */
+    boolean isUnterminated() {
+        return unterminated;
     }
 
     /** Lines read so far. */

@@ -12,7 +12,23 @@ final class MissingLines {
     /** With keys, the lines of one partition are scattered over the input, and their list can be long. */
     private static final int MAX_PRINTED_CHARS = 1_000;
 
+    private static final String IN_DOUBT = "sent without an answer, so possibly written: lines ";
+
     private MissingLines() {}
+
+    /** For a producer of which only this is known: it has written all lines up to {@code settled}, and none after {@code taken}. */
+    static String describe(long settled, long taken) {
+        String doubt = settled < taken ? IN_DOUBT + (settled + 1) + "-" + taken + "\n" : "";
+        return doubt + "not written: lines " + (taken + 1) + " to the end" + advice(settled + 1, settled < taken);
+    }
+
+    /** Returns a further line that says how to continue; nothing if the same command does. */
+    static String advice(long firstMissing, boolean mayRepeat) {
+        return firstMissing == 1 && !mayRepeat
+                ? ""
+                : "\nto continue, pipe the same input through `tail -n +" + firstMissing + "`"
+                        + (mayRepeat ? "; that may write some lines twice" : "");
+    }
 
     /**
      * @param unwritten line numbers, ascending
@@ -28,8 +44,7 @@ final class MissingLines {
         }
         String text = "not written: lines " + ranges(unwritten, count).add(rest + " to the end");
         if (inDoubt.length > 0) {
-            text = "sent without an answer, so possibly written: lines " + ranges(inDoubt, inDoubt.length) + "\n"
-                    + text;
+            text = IN_DOUBT + ranges(inDoubt, inDoubt.length) + "\n" + text;
         }
         if (text.length() <= MAX_PRINTED_CHARS) {
             return text;

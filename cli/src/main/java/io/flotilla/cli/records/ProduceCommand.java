@@ -5,9 +5,9 @@ import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.Amounts;
-import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.Producer;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.schemas.client.RegistryClient;
@@ -87,10 +87,18 @@ public final class ProduceCommand implements Runnable {
     private Integer partition;
 
     @Option(
+            names = "--partitioner",
+            paramLabel = "NAME",
+            description = "Hash keys like the topic's other producers: java (the default), or librdkafka for kcat and"
+                    + " Confluent's Python, Go and .NET clients.")
+    private Partitioning partitioning = Partitioning.JAVA;
+
+    @Option(
             names = "--json",
-            description = "Each line is a record as `consume --json` prints it: value, and optionally key, headers and"
-                    + " timestamp. Headers may also be an object of names and values. A null value is a tombstone; keyBase64 and valueBase64 carry bytes. The fields topic and"
-                    + " offset are ignored, and partition counts only with --keep-partitions.")
+            description =
+                    "Each line is a record as `consume --json` prints it: value, and optionally key, headers and"
+                            + " timestamp. Headers may also be an object of names and values. A null value is a tombstone; keyBase64 and valueBase64 carry bytes. The fields topic and"
+                            + " offset are ignored, and partition counts only with --keep-partitions. Records of aborted transactions are skipped; one of an open transaction stops the command.")
     private boolean json;
 
     @Option(names = "--keep-partitions", description = "With --json, write each record to the partition that it names.")
@@ -117,7 +125,7 @@ public final class ProduceCommand implements Runnable {
     @Option(
             names = "--encode",
             description =
-                    "Each value is JSON; encode it with the schema of the subject TOPIC-value. Blank lines are skipped.")
+                    "Each value is JSON, which may span lines; encode it with the schema of the subject TOPIC-value. Blank lines are skipped.")
     private boolean encode;
 
     @Option(names = "--subject", paramLabel = "SUBJECT", description = "Like --encode, with this subject.")
@@ -145,8 +153,8 @@ public final class ProduceCommand implements Runnable {
 
     private byte[] separator;
 
-    /** The last line that the producer took, or that was skipped. */
-    private long linesTaken;
+    /** The records of aborted transactions that were skipped. */
+    private long aborted;
 
     public ProduceCommand(InputStream in) {
         this.in = in;
@@ -190,18 +198,19 @@ public final class ProduceCommand implements Runnable {
             // Before the topic is created, so that refused input leaves nothing behind.
             byte[] first = raw ? lines.next() : TextLines.first(lines);
             if (first != null && (json || !encodings.isEmpty())) {
-                parse(first, lines.count());
+                first = completeJson(first, lines);
+                parse(first, 1);
             }
             produce(client, first, lines);
         } catch (IOException e) {
-            throw unreadable(e);
+            throw LineWriter.unreadable(e);
         }
     }
 
     private void checkUsage() {
         Usage usage = new Usage(spec);
         usage.requireAtMostOne("--json", "--key-separator");
-        usage.requireAtMostOne("--partition", "--keep-partitions");
+        usage.requireAtMostOne("--partition", "--keep-partitions", "--partitioner");
         usage.require(!tombstones || keySeparator != null, "--tombstones needs --key-separator");
         usage.require(!keepPartitions || json, "--keep-partitions needs --json");
         usage.require(partition == null || partition >= 0, "--partition must be 0 or more");
@@ -254,60 +263,66 @@ public final class ProduceCommand implements Runnable {
 
     private void produce(KafkaClient client, byte[] first, LineReader lines) {
         boolean isNew = !new Topics(client).exists(topic);
-        try (Producer producer = new Producer(client, topic, acks.code, compression)) {
+        try (Producer producer = new Producer(client, topic, acks.code, compression);
+                Interruption interruption =
+                        new Interruption(text -> text.lines().forEach(line -> say("flotilla: " + line)))) {
+            producer.partitionBy(partitioning);
             if (isNew) {
-                spec.commandLine()
-                        .getErr()
-                        .println("Created topic " + topic + " with " + Amounts.count(producer.partitions(), "partition")
-                                + ", because it did not exist");
+                say("Created topic " + topic + " with " + Amounts.count(producer.partitions(), "partition")
+                        + ", because it did not exist");
             }
-            // Whoever types wants each line sent; whoever pipes wants full batches.
-            lines.beforeWaiting(() -> producer.flushUntil(lines::hasInput));
-            try {
-                write(first, lines, producer);
-            } catch (ClientException | CommandException e) {
-                throw new CommandException("%s%n%d of the %s read so far were written%n%s"
-                        .formatted(
-                                e.getMessage(),
-                                producer.acknowledged(),
-                                Amounts.count(lines.count(), "line"),
-                                MissingLines.describe(producer.unwritten(), producer.inDoubt(), linesTaken)));
+            TopicCheck topicCheck = new TopicCheck(client, producer, topic, partitioning, this::warn);
+            try (SubjectCheck subjectCheck = new SubjectCheck(topic, () -> registry.find(cluster), this::warn)) {
+                new LineWriter(lines, producer, interruption).write(first, checking(lines, subjectCheck, topicCheck));
             }
-            long written = producer.acknowledged();
-            spec.commandLine().getErr().println("Wrote " + Amounts.count(written, "record") + " to " + topic);
+            if (aborted > 0) {
+                warn("skipped " + Amounts.count(aborted, "record") + " of aborted transactions");
+            }
+            if (!interruption.isStopping()) {
+                say("Wrote " + Amounts.count(producer.acknowledged(), "record") + " to " + topic);
+            }
         }
     }
 
-    private void write(byte[] first, LineReader lines, Producer producer) {
-        try {
-            for (byte[] line = first; line != null; line = lines.next()) {
-                add(producer, line, lines.count());
+    private LineWriter.Parser checking(LineReader lines, SubjectCheck subjectCheck, TopicCheck topicCheck) {
+        return new LineWriter.Parser() {
+            @Override
+            public byte[] complete(byte[] line) throws IOException {
+                return completeJson(line, lines);
             }
-            producer.flush();
-        } catch (IOException e) {
-            producer.flush();
-            throw unreadable(e);
-        }
-    }
 
-    private static CommandException unreadable(IOException e) {
-        return new CommandException("reading the standard input: " + e.getMessage());
-    }
-
-    private void add(Producer producer, byte[] line, long number) {
-        try {
-            NewRecord record = parse(line, number);
-            if (record != null) {
-                producer.add(record, number);
+            @Override
+            public NewRecord record(byte[] text, long line) {
+                NewRecord record = parse(text, line);
+                if (record != null) {
+                    subjectCheck.check(record, line);
+                    topicCheck.check(record, line);
+                } else if (!TextLines.isBlank(text)) {
+                    aborted++;
+                }
+                return record;
             }
-            linesTaken = number;
-        } catch (ClientException | CommandException e) {
-            producer.flush();
-            throw e;
-        }
+        };
     }
 
-    /** Returns the record of a line, or null for a blank line that is skipped. */
+    private byte[] completeJson(byte[] line, LineReader lines) throws IOException {
+        if (raw || !(json || encode)) {
+            return line;
+        }
+        int at = keySeparator == null ? 0 : indexOf(separator, line);
+        return at < 0 ? line : JsonLines.complete(line, keySeparator == null ? 0 : at + separator.length, lines);
+    }
+
+    private void warn(String warning) {
+        say("warning: " + warning);
+    }
+
+    private void say(String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
+    }
+
+    /** Returns the record of a line, or null if it is blank or aborted. */
     private NewRecord parse(byte[] line, long number) {
         NewRecord record = encode && TextLines.isBlank(line) ? null : split(line, number);
         for (Encoding encoding : encodings.values()) {
@@ -338,6 +353,9 @@ public final class ProduceCommand implements Runnable {
     private NewRecord parseJson(byte[] line, long number) {
         try {
             NewRecord read = RecordJson.read(line, encodings.keySet());
+            if (read == null) {
+                return null;
+            }
             List<RecordHeader> all =
                     Stream.concat(read.headers().stream(), headers.stream()).toList();
             return new NewRecord(

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -123,10 +124,11 @@ final class RecordJson {
 
     /**
      * @param encoded which of {@code key} and {@code value} to return as JSON
+     * @return null for a record of an aborted transaction
      * @throws IllegalArgumentException if the line is not a record; the message says why
      */
-    static NewRecord read(byte[] line, Set<String> encoded) {
-        return parse(line, encoded, RecordJson::record);
+    static @Nullable NewRecord read(byte[] line, Set<String> encoded) {
+        return parse(line, encoded, RecordJson::record).orElse(null);
     }
 
     /** Reads an object of headers. Throws {@link IllegalArgumentException} for anything else. */
@@ -153,7 +155,7 @@ final class RecordJson {
         }
     }
 
-    private NewRecord record() throws IOException {
+    private Optional<NewRecord> record() throws IOException {
         require(
                 parser.nextToken() == JsonToken.START_OBJECT,
                 "expected an object such as {\"key\": \"k\", \"value\": \"v\"}");
@@ -163,6 +165,7 @@ final class RecordJson {
         List<RecordHeader> headers = List.of();
         Integer partition = null;
         Long timestamp = null;
+        Outcome outcome = Outcome.COMMITTED;
         for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
             boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL;
             switch (field) {
@@ -176,10 +179,7 @@ final class RecordJson {
                 case "timestamp" -> timestamp = isNull ? null : number(field, -1, Long.MAX_VALUE);
                 case "topic", "offset", "headerMap", "keyError", "valueError", "keyDecoded", "valueDecoded" ->
                     parser.skipChildren();
-                case "transaction" ->
-                    require(
-                            isNull || parser.getText().equals("committed"),
-                            "its transaction is not known to be committed; download with \"Committed only\", or remove the field 'transaction'");
+                case Outcome.FIELD -> outcome = isNull ? Outcome.COMMITTED : Outcome.ofMark(parser.getText());
                 case "keySchema", "valueSchema" -> {
                     String part = field.replace("Schema", "");
                     require(
@@ -195,7 +195,13 @@ final class RecordJson {
         }
         require(parser.nextToken() == null, "expected one object on each line");
         require(hasValue, "it has no value; write \"value\": null for a tombstone");
-        return new NewRecord(key, value, headers, partition, timestamp);
+        require(
+                outcome == Outcome.COMMITTED || outcome == Outcome.ABORTED,
+                "its transaction is not known to be committed; consume with --isolation read_committed, download with"
+                        + " \"Committed only\", or remove the field 'transaction'");
+        return outcome == Outcome.ABORTED
+                ? Optional.empty()
+                : Optional.of(new NewRecord(key, value, headers, partition, timestamp));
     }
 
     private List<RecordHeader> headers() throws IOException {

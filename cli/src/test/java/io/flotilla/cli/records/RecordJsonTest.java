@@ -64,7 +64,7 @@ class RecordJsonTest {
             [1]                              | expected an object
             {"key": "k"}                     | it has no value
             {"valeu": "v"}                   | unknown field 'valeu'
-            {"value": 1, "transaction": "aborted"} | not known to be committed
+            {"value": 1, "transaction": "open"} | not known to be committed
             {"value": 1, "value": 2}         | Duplicate field
             {"value": 1} {"value": 2}        | one object on each line
             {"value": 1                      | end-of-input

@@ -7,7 +7,6 @@ import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.ApiVersionsRequest;
 import io.flotilla.wire.message.ExplainAccessRequest;
 import io.flotilla.wire.message.ExplainAccessResponse;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,32 +36,6 @@ public final class AccessExplainer {
                     response.errorCode(), "explaining ACLs", response.errorMessage(), Operation.DESCRIBE.onCluster());
             return response;
         });
-    }
-
-    /** Returns a warning if an ACL for this principal would not match whom its author means. Never fails. */
-    public Optional<String> warning(String principal) {
-        if (principal.startsWith("User:Group:")) {
-            return Optional.of(principal + " is a user; a group's principal starts with Group:");
-        }
-        return whyNobodyMatches(principal).map(reason -> "ACLs for " + principal + " match nobody: " + reason);
-    }
-
-    private Optional<String> whyNobodyMatches(String principal) {
-        if (principal.startsWith("User:")) {
-            return Optional.empty();
-        }
-        if (!principal.startsWith("Group:")) {
-            return Optional.of("a principal starts with User: or Group:");
-        }
-        if (principal.equals("Group:*")) {
-            return Optional.of("groups have no wildcard; User:* is everyone");
-        }
-        try {
-            return Optional.ofNullable(self().groupsProblem());
-        } catch (ClientException e) {
-            // A broker that cannot say may be Kafka with a plugin for groups.
-            return Optional.empty();
-        }
     }
 
     private void requireSupport() {

@@ -5,6 +5,7 @@ import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Partitioner;
+import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.TransactionalProducer;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.Record;
@@ -35,7 +36,7 @@ record RedriveTarget(String topic, int partitions, int maxMessageBytes, boolean 
         byte[] value = job.value() == null ? null : ByteBufUtil.getBytes(job.value());
         int partition = source.topic().equals(topic) && source.partition() < partitions
                 ? source.partition()
-                : new Partitioner(partitions, source.partition()).partition(key);
+                : new Partitioner(Partitioning.JAVA, partitions, source.partition()).partition(key);
         return new NewRecord(key, value, job.headers(), partition, null);
     }
 

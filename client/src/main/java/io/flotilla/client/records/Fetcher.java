@@ -192,16 +192,21 @@ public final class Fetcher {
         boolean mayHaveMore = unstable.removeAll(Set.copyOf(partitions));
         Map<TopicPartition, FetchResponse.Partition> fetched =
                 fetch(partitions, Isolation.READ_COMMITTED, mayHaveMore ? 0 : waitMs, warnings);
-        List<TopicPartition> hidden = fetched.keySet().stream()
-                .filter(partition -> positions.get(partition)
-                                >= fetched.get(partition).lastStableOffset()
-                        && positions.get(partition) < fetched.get(partition).highWatermark())
+        List<TopicPartition> hidden = partitions.stream()
+                .filter(partition ->
+                        fetched.containsKey(partition) && isHidden(positions.get(partition), fetched.get(partition)))
                 .toList();
         if (!hidden.isEmpty()) {
             fetched.putAll(fetch(hidden, Isolation.READ_UNCOMMITTED, waitMs, warnings));
             unstable.addAll(hidden);
         }
         return fetched;
+    }
+
+    private static boolean isHidden(long position, FetchResponse.Partition fetched) {
+        return 0 <= fetched.lastStableOffset()
+                && fetched.lastStableOffset() <= position
+                && position < fetched.highWatermark();
     }
 
     private String doing() {

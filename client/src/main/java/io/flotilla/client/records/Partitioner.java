@@ -1,8 +1,7 @@
 package io.flotilla.client.records;
 
 /**
- * Which partition a record goes to, the same that Kafka's own producer chooses: by the murmur2 hash of the key; without a
- * key, one partition after the other, a new one with each batch.
+ * Which partition a record goes to, by the hash of its key; without a key, one partition after the other, a new one with each batch.
  */
 public final class Partitioner {
     private static final int SEED = 0x9747b28c;
@@ -10,17 +9,20 @@ public final class Partitioner {
     private static final int SHIFT = 24;
 
     private final int partitions;
+    private final Partitioning partitioning;
     private int next;
 
     /** @param first where batches without keys begin, any number */
-    public Partitioner(int partitions, int first) {
+    public Partitioner(Partitioning partitioning, int partitions, int first) {
+        this.partitioning = partitioning;
         this.partitions = partitions;
         this.next = Math.floorMod(first, partitions);
     }
 
     /** The partition for a key, which may be null. */
     public int partition(byte[] key) {
-        return key == null ? next : (murmur2(key) & 0x7fffffff) % partitions;
+        long hash = partitioning.hash(key);
+        return hash < 0 ? next : (int) (hash % partitions);
     }
 
     /** Records without a key go to another partition from now on. */

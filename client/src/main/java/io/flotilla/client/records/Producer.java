@@ -14,9 +14,11 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -46,8 +48,8 @@ public final class Producer implements AutoCloseable {
     private final boolean transactional;
     private final int batchBytes;
     private final Compression compression;
-    private final Partitioner partitioner;
     private final ProducePipeline pipeline;
+    private Partitioner partitioner;
 
     /** By partition; null where there is none. */
     private final OpenBatch[] open;
@@ -106,7 +108,7 @@ public final class Producer implements AutoCloseable {
         MetadataResponse.Topic topic = client.topic(topicName, !transactional);
         this.open = new OpenBatch[topic.partitions().size()];
         this.sequences = new int[open.length];
-        this.partitioner = new Partitioner(open.length, (int) System.nanoTime());
+        this.partitioner = new Partitioner(Partitioning.JAVA, open.length, (int) System.nanoTime());
         this.pipeline = new ProducePipeline(client, topicName, topic, acks, compression, transactionalId);
     }
 
@@ -119,6 +121,11 @@ public final class Producer implements AutoCloseable {
             return answer;
         });
         identity = ProducerIdentity.of(response);
+    }
+
+    /** Chooses how the keys of later records map to partitions. The default is {@link Partitioning#JAVA}. */
+    public void partitionBy(Partitioning partitioning) {
+        partitioner = new Partitioner(partitioning, open.length, (int) System.nanoTime());
     }
 
     /** Adds a record with the present time and no headers. */
@@ -236,6 +243,14 @@ public final class Producer implements AutoCloseable {
     /** Records acknowledged so far; with acks=0, records sent. */
     public long acknowledged() {
         return pipeline.acknowledged();
+    }
+
+    /** The lowest number of a record that is not acknowledged yet. Numbers must have been added in ascending order. */
+    public OptionalLong firstUnacknowledged() {
+        return LongStream.concat(
+                        Arrays.stream(open).filter(Objects::nonNull).mapToLong(batch -> batch.numbers[0]),
+                        pipeline.unacknowledged().mapToLong(batch -> batch.numbers[0]))
+                .min();
     }
 
     /** After a failure, the numbers of the added records that no broker has, in ascending order. */

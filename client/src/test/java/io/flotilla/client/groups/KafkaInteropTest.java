@@ -7,6 +7,7 @@ import static org.apache.kafka.clients.consumer.internals.ConsumerProtocol.seria
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.client.records.Partitioner;
+import io.flotilla.client.records.Partitioning;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +33,8 @@ class KafkaInteropTest {
         random.nextBytes(key);
 
         assertThat(Partitioner.murmur2(key)).isEqualTo(Utils.murmur2(key));
-        assertThat(new Partitioner(7, 0).partition(key)).isEqualTo(Utils.toPositive(Utils.murmur2(key)) % 7);
+        assertThat(new Partitioner(Partitioning.JAVA, 7, 0).partition(key))
+                .isEqualTo(Utils.toPositive(Utils.murmur2(key)) % 7);
     }
 
     @RepeatedTest(50)
