@@ -183,7 +183,7 @@ class MetricsTest {
         cluster.run(5_000);
         assertThat(scrape(2)).containsEntry(LAG_RECORDS, 0L).containsEntry(LAG_SECONDS, 0L);
         produce(4, nowMs() - 60_000);
-        assertThat(scrape(2)).containsEntry(LAG_RECORDS, 3L).containsEntry(LAG_SECONDS, 61L);
+        assertThat(scrape(2)).containsEntry(LAG_RECORDS, 2L).containsEntry(LAG_SECONDS, 61L);
     }
 
     @Test

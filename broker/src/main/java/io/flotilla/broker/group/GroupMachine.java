@@ -254,6 +254,12 @@ public final class GroupMachine implements CoordinatorMachine {
         return Outcome.read(offsets.fetchAll(groupId, requireStable));
     }
 
+    /** Whether a group keeps its progress here, as all but share groups do. */
+    public boolean commitsOffsets(String groupId) {
+        GroupType type = ids.typeOf(groupId);
+        return type == null || type.commitsOffsets();
+    }
+
     /**
      * The topics of which a group reads every partition, and since when, in milliseconds since the epoch: its last assignment, or once its
      * members have left, its oldest commit in the topic. {@link Long#MAX_VALUE} stands for an unknown time.

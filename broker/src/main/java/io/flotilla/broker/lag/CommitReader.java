@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the progress of the groups that this broker coordinates. Thread-safe. */
 public final class CommitReader {
-    private static final String SHARE = "share";
-
     /** Bounds the heap that one measurement takes for groups without members. */
     private static final int MAX_IDLE_OFFSETS = 250_000;
 
@@ -108,46 +107,53 @@ public final class CommitReader {
                         commits -> new Reading(commits.stream().sorted(byRank).toList(), inUse, omitted));
     }
 
+    /** Reads these groups. Fails unless this broker coordinates all of them. */
+    CompletableFuture<List<Commit>> readEach(List<String> ids) {
+        Predicate<PartitionId> all = partition -> true;
+        return Futures.gatherInSlices(
+                        loop, ids, id -> groups.read(id, machine -> readMachine(machine, List.of(id), all)))
+                .thenCompose(coordinated -> addShareGroups(coordinated, all));
+    }
+
     private CompletableFuture<List<Commit>> readGroups(Set<String> chosen, Predicate<PartitionId> partitions) {
-        return groups.readAll(machine -> readMachine(machine, chosen, partitions))
-                .thenCompose(all -> {
-                    List<String> shareGroups = all.stream()
-                            .flatMap(one -> one.shareGroups().stream())
-                            .toList();
-                    return Futures.gather(
-                                    shareGroups,
-                                    group -> Futures.orElse(
-                                            readShareGroup(group), List.of(), loop, SHARE_STATE_TIMEOUT_MS))
-                            .thenApply(shared -> Stream.concat(all.stream().map(Coordinated::commits), shared.stream())
-                                    .flatMap(List::stream)
-                                    .filter(commit ->
-                                            partitions.test(commit.position().partition()))
-                                    .toList());
-                });
+        return groups.readAll(machine -> readMachine(
+                        machine,
+                        machine.list().response().stream()
+                                .map(ListedGroup::groupId)
+                                .filter(chosen::contains)
+                                .toList(),
+                        partitions))
+                .thenCompose(all -> addShareGroups(all, partitions));
+    }
+
+    private CompletableFuture<List<Commit>> addShareGroups(List<Coordinated> all, Predicate<PartitionId> partitions) {
+        List<String> shareGroups =
+                all.stream().flatMap(one -> one.shareGroups().stream()).toList();
+        return Futures.gather(
+                        shareGroups,
+                        group -> Futures.orElse(readShareGroup(group), List.of(), loop, SHARE_STATE_TIMEOUT_MS))
+                .thenApply(shared -> Stream.concat(all.stream().map(Coordinated::commits), shared.stream())
+                        .flatMap(List::stream)
+                        .filter(commit -> partitions.test(commit.position().partition()))
+                        .toList());
     }
 
     private Outcome<Coordinated> readMachine(
-            GroupMachine machine, Set<String> chosen, Predicate<PartitionId> partitions) {
+            GroupMachine machine, List<String> ids, Predicate<PartitionId> partitions) {
         List<Commit> commits = new ArrayList<>();
         List<String> shareGroups = new ArrayList<>();
-        for (ListedGroup group : machine.list().response()) {
-            if (!chosen.contains(group.groupId())) {
+        for (String id : ids) {
+            if (!machine.commitsOffsets(id)) {
+                shareGroups.add(id);
                 continue;
             }
-            if (group.type().equals(SHARE)) {
-                shareGroups.add(group.groupId());
-            } else {
-                var offsets = machine.fetchAll(group.groupId(), false).response();
-                Map<String, Long> subscribed = machine.subscribedSince(group.groupId());
-                Stream.concat(offsets.keySet().stream(), subscribed.keySet().stream())
-                        .distinct()
-                        .forEach(topic -> add(
-                                group.groupId(),
-                                topic,
-                                offsets.getOrDefault(topic, Collections.emptySortedMap()),
-                                subscribed.get(topic),
-                                partitions,
-                                commits));
+            var offsets = machine.fetchAll(id, false).response();
+            Map<String, Long> subscribed = machine.subscribedSince(id);
+            Set<String> topics = new TreeSet<>(offsets.keySet());
+            topics.addAll(subscribed.keySet());
+            for (String topic : topics) {
+                Map<Integer, CommittedOffset> ofTopic = offsets.getOrDefault(topic, Collections.emptySortedMap());
+                add(id, topic, ofTopic, subscribed.get(topic), partitions, commits);
             }
         }
         return Outcome.read(new Coordinated(commits, shareGroups));

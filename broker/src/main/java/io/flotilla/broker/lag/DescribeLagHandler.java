@@ -14,10 +14,8 @@ import io.flotilla.wire.message.DescribeLagResponse;
 import io.flotilla.wire.message.DescribeLagResponse.Partition;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** DescribeLag (32180), for Flotilla's commands: the lag of groups that this broker coordinates, measured as for the metrics. */
@@ -43,8 +41,7 @@ public final class DescribeLagHandler implements Handler<DescribeLagRequest, Des
 
     @Override
     public CompletableFuture<DescribeLagResponse> handle(RequestContext context, DescribeLagRequest request) {
-        Set<String> groups = new HashSet<>(request.groupIds());
-        return reader.readMatching(group -> groups.contains(group.groupId()), partition -> true)
+        return reader.readEach(request.groupIds().stream().distinct().toList())
                 .thenApply(commits -> commits.stream()
                         .filter(commit ->
                                 request.topic().isEmpty() || request.topic().equals(commit.topic()))

@@ -64,6 +64,10 @@ record GroupFormat(
         }
         blocked.forEach(queue -> out.printf("%s is blocked: %s%n", queue.partition(), queue.cause()));
         if (!members) {
+            Long ageMs = group.ageMs();
+            if (ageMs != null && !backlog.isKnown()) {
+                out.printf("The oldest unread record is %s old.%n", Amounts.duration(Duration.ofMillis(ageMs)));
+            }
             group.lagNotes().forEach(out::println);
         }
         notes().forEach(out::println);
@@ -183,7 +187,7 @@ record GroupFormat(
         boolean shared = group.type() == GroupType.SHARE;
         Listing listing = shared
                 ? new Listing("topic", "partition", "start", "end", "lag", "members")
-                : new Listing("topic", "partition", "committed", "end", "lag", "member", "host", "age");
+                : new Listing("topic", "partition", "committed", "end", "lag", "member", "host");
         for (Group.Progress progress : group.partitions()) {
             String topic = progress.partition().topic();
             int number = progress.partition().partition();
@@ -198,8 +202,7 @@ record GroupFormat(
                         progress.end(),
                         progress.lag(),
                         owners.stream().map(Group.Member::id).toList(),
-                        owners.stream().map(Group.Member::host).toList(),
-                        progress.ageMs() == null ? null : Amounts.duration(Duration.ofMillis(progress.ageMs())));
+                        owners.stream().map(Group.Member::host).toList());
             }
         }
         return listing;

@@ -146,6 +146,7 @@ final class GroupCommandsTest {
         }
         JsonNode left = cli.json(describe);
         assertThat(left.get("lag")).hasToString("2");
+        assertThat(cli.out(describe)).contains("The oldest unread record is");
         assertThat(left.get("ageMs").isNumber()).isTrue();
         assertThat(cli.out("group seek " + name + " --shift-by 1")).doesNotContainPattern(name + " +1 ");
     }
