@@ -43,6 +43,7 @@ import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Site;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.wire.frame.HostPort;
+import io.flotilla.wire.frame.ToolClientIds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -165,7 +166,7 @@ public final class Console implements AutoCloseable {
                                 : tls.engines().clientWithOwnKey(),
                         listener.settings().get(TlsProperties.VERIFY_HOST_NAMES));
         ClientProfile profile = new ClientProfile(
-                "flotilla-console", MAX_RESPONSE_BYTES, new ClientSecurity(trust, identity.login()), relay);
+                ToolClientIds.CONSOLE, MAX_RESPONSE_BYTES, new ClientSecurity(trust, identity.login()), relay);
         return KafkaClient.connect(listener.advertised(), profile, CONNECT_TIMEOUT_MS);
     }
 

@@ -54,6 +54,7 @@ import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
+import io.flotilla.wire.message.DescribeTopicUsageRequest;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
 import io.flotilla.wire.message.DescribeUserScramCredentialsRequest;
@@ -329,6 +330,10 @@ final class RequiredRights {
                                         .resourceName(topic.name())
                                         .build()))
                                 .build(),
+                        topic(DESCRIBE_CONFIGS)),
+                row(
+                        "DescribeTopicUsage",
+                        (topic, version) -> new DescribeTopicUsageRequest(topic.name()),
                         topic(DESCRIBE_CONFIGS)),
                 row(
                         "DescribeConfigs of a broker",

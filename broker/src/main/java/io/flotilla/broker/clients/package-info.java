@@ -1,4 +1,4 @@
-/** Who is connected to this broker, and how much each connection sends and receives. */
+/** Who is connected to this broker, how much each connection sends and receives, and who uses each topic. */
 @NullMarked
 package io.flotilla.broker.clients;
 

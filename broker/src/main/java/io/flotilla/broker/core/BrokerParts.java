@@ -1,5 +1,7 @@
 package io.flotilla.broker.core;
 
+import io.flotilla.broker.clients.TopicUsage;
+import io.flotilla.broker.clients.UserTraffic;
 import io.flotilla.broker.clock.ClusterClock;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
@@ -8,6 +10,7 @@ import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.config.TopicConfigs;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
+import io.flotilla.broker.config.properties.MetricsProperties;
 import io.flotilla.broker.config.properties.QuotaProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -88,6 +91,7 @@ public final class BrokerParts {
     private final Rules rules;
     private final Health health = new Health();
     private final Quotas quotas;
+    private final TopicUsage usage;
     private final long incarnation;
     private final LogDirectories directories;
     private final EventLoop loop;
@@ -210,6 +214,10 @@ public final class BrokerParts {
         this.loop = shards.loopOf(PartitionId.METADATA);
         this.rollbacks = new RollbackWatch(directories, loop, config.voters().size());
         this.metadata = new MetadataFollower(loop);
+        this.usage = new TopicUsage(
+                environment.clock(),
+                topicId -> metadata.image().topic(topicId) != null,
+                new UserTraffic(config.get(MetricsProperties.MAX_USERS)));
         this.fitness = new Fitness(nodeId, shards, leaders, this::members);
         this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);
         this.controller = new ControllerClient(nodeId, this::knownBrokers, leaders, peers, loop, this::handlers);
@@ -449,6 +457,10 @@ public final class BrokerParts {
 
     public Health health() {
         return health;
+    }
+
+    public TopicUsage usage() {
+        return usage;
     }
 
     public Quotas quotas() {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.authn.Authenticator;
+import io.flotilla.broker.clients.TopicUsage;
 import io.flotilla.broker.config.listeners.ListenerSettings;
 import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.dispatch.steering.Steering;
@@ -29,6 +30,7 @@ public final class Dispatcher {
     private final RequestLimits limits;
     private final ControllerForwarder forwarder;
     private final Quotas quotas;
+    private final TopicUsage usage;
     private final @Nullable Steering steering;
     private final Clock clock;
     private final RequestBudget budget;
@@ -41,11 +43,13 @@ public final class Dispatcher {
             RequestLimits limits,
             ControllerForwarder forwarder,
             Quotas quotas,
+            TopicUsage usage,
             @Nullable Steering steering,
             EventLoop largeRequestLoop,
             Clock clock,
             Metrics metrics) {
         this.quotas = quotas;
+        this.usage = usage;
         this.steering = steering;
         this.table = table;
         this.limits = limits;
@@ -110,6 +114,10 @@ public final class Dispatcher {
 
     Quotas quotas() {
         return quotas;
+    }
+
+    TopicUsage usage() {
+        return usage;
     }
 
     Clock clock() {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.dispatch;
 
+import io.flotilla.broker.clients.ConnectionUsage;
 import io.flotilla.broker.request.Route;
 import io.flotilla.log.buffer.Slices;
 import io.flotilla.wire.frame.ApiKey;
@@ -29,6 +30,7 @@ final class Exchange {
     private Reply reply;
 
     private long answeredNanos;
+    private ConnectionUsage usage = ConnectionUsage.NONE;
 
     /**
      * @param frame the request's; released at once, or with the answer if it is needed until then
@@ -97,6 +99,15 @@ final class Exchange {
         return keptBytes;
     }
 
+    /** Where the request counts, from its start until it is answered. */
+    ConnectionUsage usage() {
+        return usage;
+    }
+
+    void countIn(ConnectionUsage started) {
+        usage = started;
+    }
+
     boolean answered() {
         return reply != null;
     }
@@ -104,6 +115,7 @@ final class Exchange {
     void answer(Reply reply, long nowNanos) {
         this.reply = reply;
         this.answeredNanos = nowNanos;
+        usage.finished();
         if (frame != null) {
             frame.release();
         }

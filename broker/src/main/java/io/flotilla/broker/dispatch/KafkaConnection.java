@@ -1,6 +1,7 @@
 package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.clients.ConnectedClient;
+import io.flotilla.broker.clients.ConnectionUsage;
 import io.flotilla.broker.dispatch.steering.ConnectionSteering;
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;
@@ -61,6 +62,9 @@ final class KafkaConnection implements ConnectionHandler {
     private RequestAdmission admission;
     private String clientAddress;
     private ConnectedClient client;
+    /** Of the last produce or fetch. */
+    private ConnectionUsage usage = ConnectionUsage.NONE;
+
     private boolean listed;
     private boolean awaitsLogin;
     /** Requests that have started and have no answer: any number of produces, or one other request. */
@@ -150,6 +154,7 @@ final class KafkaConnection implements ConnectionHandler {
         }
 
         LOG.debug("Connection {} with {} ended: {}", id, clientAddress, why.detail());
+        usage.retire();
         startWaiting();
         dispatcher.table().disconnected(id);
     }
@@ -228,7 +233,15 @@ final class KafkaConnection implements ConnectionHandler {
         }
     }
 
-    private RequestContext context(RequestHeader header, boolean large, long waitedNanos) {
+    /** A produce or fetch counts toward its topics' usage from here until it is answered. */
+    private RequestContext context(Exchange exchange, RequestHeader header, boolean large, long waitedNanos) {
+        if (exchange.isProduce() || exchange.isFetch()) {
+            usage = usage.started(dispatcher.usage(), principal, header.clientId(), clientAddress);
+            exchange.countIn(usage);
+            if (closed) {
+                usage.retire();
+            }
+        }
         return new RequestContext(
                 large ? dispatcher.largeRequests().loop() : connection.loop(),
                 header.requestApiVersion(),
@@ -241,14 +254,15 @@ final class KafkaConnection implements ConnectionHandler {
                 principal,
                 groups,
                 Permissions.ALL,
-                responseMemory);
+                responseMemory,
+                exchange.usage());
     }
 
     private void accept(Exchange exchange, RequestHeader header, ApiMessage request, ByteBuf body) {
         inFlight.add(exchange);
         bytesInFlight += exchange.frameBytes();
         if (peer || (waiting.isEmpty() && mayStart(exchange))) {
-            start(exchange, context(header, request == null, 0), request, body);
+            start(exchange, context(exchange, header, request == null, 0), request, body);
         } else {
             waiting.add(new Waiting(exchange, header, request, body));
         }
@@ -278,7 +292,7 @@ final class KafkaConnection implements ConnectionHandler {
             throttle.beginWork();
             start(
                     next.exchange(),
-                    context(next.header(), next.request() == null, waitedNanos),
+                    context(next.exchange(), next.header(), next.request() == null, waitedNanos),
                     next.request(),
                     next.body());
             throttle.endWork();

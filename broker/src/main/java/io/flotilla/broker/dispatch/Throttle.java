@@ -4,6 +4,7 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.quota.ClientQuota;
 import io.flotilla.broker.quota.QuotaKey;
+import io.flotilla.broker.quota.QuotaPause;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.Principal;
@@ -107,6 +108,7 @@ final class Throttle {
         if (exchange.isProduce()) {
             chargesTime = !(request instanceof ProduceRequest produce && produce.acks() == 0);
             mute(client.record(QuotaKey.PRODUCE, exchange.frameBytes()));
+            notePause(exchange, client);
         }
     }
 
@@ -129,6 +131,7 @@ final class Throttle {
         } else if (response instanceof ShareFetchResponse fetched) {
             pauseMs = Math.max(pauseMs, payer.record(QuotaKey.FETCH, recordBytes(fetched)));
         }
+        notePause(exchange, payer);
         // The controller has put the pause for mutations into its response, also if it is another broker.
         mute(Math.max(pauseMs, response == null ? 0 : response.throttleTimeMs()));
         if (response == null || !isMuted()) {
@@ -139,6 +142,13 @@ final class Throttle {
         }
         long leftMs = TimeUnit.NANOSECONDS.toMillis(Math.max(0, mutedUntilNanos - clock.nanoTime()) + 999_999);
         return new Reply.Message(response.withThrottleTimeMs((int) Math.min(leftMs, Integer.MAX_VALUE)));
+    }
+
+    private static void notePause(Exchange exchange, ClientQuota payer) {
+        QuotaPause pause = payer.takePause();
+        if (pause != null) {
+            exchange.usage().paused(exchange.isProduce(), pause);
+        }
     }
 
     /** Cancels the timer, which could otherwise keep a closed connection in memory for long. */

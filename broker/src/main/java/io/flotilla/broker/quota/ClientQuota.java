@@ -17,6 +17,7 @@ public final class ClientQuota {
     private final Principal principal;
     private final @Nullable String clientId;
     private final Map<QuotaKey, Optional<Limit>> limits = new EnumMap<>(QuotaKey.class);
+    private @Nullable QuotaPause longestPause;
 
     ClientQuota(Quotas quotas, QuotaTable table, Principal principal, @Nullable String clientId) {
         this.quotas = quotas;
@@ -62,9 +63,19 @@ public final class ClientQuota {
         return quotas.fetchShares().allowedBytes(quotas.buckets().of(limit), connectionId, windowBytes);
     }
 
+    /** Returns the longest pause since the last call, or null if there was none. */
+    public @Nullable QuotaPause takePause() {
+        QuotaPause pause = longestPause;
+        longestPause = null;
+        return pause;
+    }
+
     private long reported(Limit limit, long pauseMs) {
         if (pauseMs > 0) {
             quotas.metrics().throttled(limit, pauseMs);
+            if (longestPause == null || pauseMs > longestPause.pauseMs()) {
+                longestPause = new QuotaPause(quotas.nanoTime(), pauseMs, limit.key(), limit.entity(), limit.value());
+            }
         }
         return pauseMs;
     }

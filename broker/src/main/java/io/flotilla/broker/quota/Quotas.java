@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Enforces the cluster's quotas on one broker. Thread-safe. */
 public final class Quotas {
     private final QuotaWindows windows;
+    private final Clock clock;
     private final Buckets buckets;
     private final FetchShares fetchShares;
     private final QuotaMetrics metrics;
@@ -18,6 +19,7 @@ public final class Quotas {
     /** Creates an instance without any quota, and registers its metrics. */
     public Quotas(QuotaWindows windows, Clock clock, Metrics metrics) {
         this.windows = windows;
+        this.clock = clock;
         this.buckets = new Buckets(clock, windows);
         this.fetchShares = new FetchShares(clock);
         this.metrics = new QuotaMetrics(metrics, clock);
@@ -86,6 +88,10 @@ public final class Quotas {
 
     FetchShares fetchShares() {
         return fetchShares;
+    }
+
+    long nanoTime() {
+        return clock.nanoTime();
     }
 
     QuotaMetrics metrics() {

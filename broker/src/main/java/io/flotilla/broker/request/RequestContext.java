@@ -1,5 +1,6 @@
 package io.flotilla.broker.request;
 
+import io.flotilla.broker.clients.ConnectionUsage;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.Principal;
@@ -24,6 +25,7 @@ import io.flotilla.wire.frame.ApiKey;
  * @param permissions what the principal may do; the dispatcher narrows them before a handler runs
  * @param maxFetchBytes the most bytes of records that the broker has memory for in the response, apart from its first batch;
  *     it changes while a fetch waits
+ * @param usage counts what a produce or fetch transfers, before its response is complete
  */
 public record RequestContext(
         EventLoop loop,
@@ -37,7 +39,8 @@ public record RequestContext(
         Principal principal,
         Groups groups,
         Permissions permissions,
-        FetchMemory maxFetchBytes) {
+        FetchMemory maxFetchBytes,
+        ConnectionUsage usage) {
 
     /** The context of a request that came through no listener for clients, from an anonymous sender. */
     public RequestContext(
@@ -60,7 +63,8 @@ public record RequestContext(
                 Principal.ANONYMOUS,
                 Groups.NONE,
                 Permissions.ALL,
-                () -> Integer.MAX_VALUE);
+                () -> Integer.MAX_VALUE,
+                ConnectionUsage.NONE);
     }
 
     /** Returns this context with another sender, who is in no group. */
@@ -81,7 +85,8 @@ public record RequestContext(
                 sender,
                 memberships,
                 permissions,
-                maxFetchBytes);
+                maxFetchBytes,
+                usage);
     }
 
     /** The sender, as the audit log names it. */
@@ -112,6 +117,7 @@ public record RequestContext(
                 principal,
                 groups,
                 narrowed,
-                maxFetchBytes);
+                maxFetchBytes,
+                usage);
     }
 }

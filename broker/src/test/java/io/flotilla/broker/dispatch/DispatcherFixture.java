@@ -1,6 +1,8 @@
 package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.api.security.SaslHandshakeHandler;
+import io.flotilla.broker.clients.TopicUsage;
+import io.flotilla.broker.clients.UserTraffic;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
@@ -130,6 +132,7 @@ public abstract class DispatcherFixture {
                 limits,
                 forwarder,
                 new Quotas(QuotaWindows.DEFAULT, clock, metrics),
+                new TopicUsage(clock, topicId -> true, new UserTraffic(0)),
                 null,
                 largeRequestLoop,
                 clock,

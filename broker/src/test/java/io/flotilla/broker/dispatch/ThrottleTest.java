@@ -4,6 +4,8 @@ import static io.flotilla.broker.quota.QuotaEntity.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.flotilla.broker.clients.TopicUsage;
+import io.flotilla.broker.clients.UserTraffic;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.memory.MemoryPlan;
@@ -68,6 +70,7 @@ class ThrottleTest {
     private int batchBytes = 10_000;
     private long fetchNanos;
 
+    private final TopicUsage usage = new TopicUsage(clock, topicId -> true, new UserTraffic(0));
     private final Dispatcher dispatcher = new Dispatcher(
             new HandlerTable(
                     List.of(
@@ -80,6 +83,7 @@ class ThrottleTest {
             RequestLimits.of(MemoryPlan.fixed(() -> 0)),
             null,
             test.quotas,
+            usage,
             null,
             loop,
             clock,

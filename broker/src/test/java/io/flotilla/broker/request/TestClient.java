@@ -5,6 +5,7 @@ import io.flotilla.broker.api.data.FetchSessions;
 import io.flotilla.broker.api.data.NearestReplica;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.data.WaitingFetches;
+import io.flotilla.broker.clients.ConnectionUsage;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.MemoryPool;
@@ -195,7 +196,8 @@ public final class TestClient {
                 Principal.ANONYMOUS,
                 groups,
                 permissions,
-                fetchMemory);
+                fetchMemory,
+                ConnectionUsage.NONE);
         Q request = (Q) handler.api().readRequest(body, version);
         return handler.attempt(context, request)
                 .exceptionallyCompose(thrown -> Futures.cause(thrown) instanceof ApiException expected

@@ -1,5 +1,6 @@
 package io.flotilla.client.connection;
 
+import io.flotilla.wire.frame.ToolClientIds;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,6 @@ public record ClientProfile(
         ClientSecurity security,
         @Nullable Relay relay) {
     static ClientProfile ofCommands(ClientSecurity security) {
-        return new ClientProfile("flotilla-cli", 256 << 20, security, null);
+        return new ClientProfile(ToolClientIds.COMMANDS, 256 << 20, security, null);
     }
 }

@@ -243,6 +243,11 @@ public final class RecordBatch {
         return buffer.getInt(position + RECORD_COUNT);
     }
 
+    /** The {@link #recordCount} of the batch at a buffer's reader index, for callers that must not allocate a view. */
+    public static int recordCountOf(ByteBuf batch) {
+        return batch.getInt(batch.readerIndex() + RECORD_COUNT);
+    }
+
     /** Whether compaction has changed it: other replicas may hold other bytes for the same place. */
     public boolean isCompacted() {
         return !isRaftEntry() && (recordCount() != offsetCount() || hasDeleteHorizon());

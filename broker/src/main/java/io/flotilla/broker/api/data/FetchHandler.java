@@ -162,6 +162,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         List<FetchResponse.Partition> withLeader = new ArrayList<>(0);
         List<FetchResponse.Partition> ofTopic = null;
         SessionPartition.Key last = null;
+        long now = clock.nanoTime();
         for (SessionPartition partition :
                 opened.incremental() ? opened.session().active() : opened.named()) {
             FetchResponse.Partition answer = partition.part == null
@@ -170,6 +171,10 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
             if (answer.currentLeader().leaderId() >= 0) {
                 withLeader.add(answer);
             }
+            if (partition.part != null) {
+                partition.servedTopicId = partition.part.servedTopicId();
+            }
+            partition.countRead(context.usage(), answer.records().readableBytes(), now);
             boolean news = partition.isNews(answer);
             if (opened.incremental() && isReadable(answer.records())) {
                 opened.session().moveToEnd(partition);
@@ -183,6 +188,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                 ofTopic.add(answer);
             }
         }
+        opened.session().countParked(context.usage(), now);
         return FetchResponse.builder()
                 .sessionId(opened.responseId())
                 .responses(responses)

@@ -15,6 +15,7 @@ import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -126,6 +127,11 @@ final class FetchPart {
     boolean isLeaderless() {
         ReplicaView replica = found.replica();
         return error == ErrorCode.NONE && replica != null && replica.leaderId() < 0 && !replica.isLeading();
+    }
+
+    /** The topic's id if the client may read the partition and it has a replica here, or else null. */
+    UUID servedTopicId() {
+        return found.replica() == null ? null : found.id().topicId();
     }
 
     boolean hasRecords() {

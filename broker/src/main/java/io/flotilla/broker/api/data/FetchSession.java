@@ -2,6 +2,7 @@ package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.api.data.SessionPartition.Key;
 import io.flotilla.broker.api.data.SessionPartition.State;
+import io.flotilla.broker.clients.ConnectionUsage;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -43,6 +45,8 @@ final class FetchSession {
     /** A {@link SessionPartition} with its key, request, entry and watch, but without the topic's name. */
     private static final int PARTITION_BYTES = 280;
 
+    private static final long COUNT_PARKED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final int id;
     private final boolean byId;
     private final Principal owner;
@@ -60,6 +64,7 @@ final class FetchSession {
 
     private Reader lastReader;
     private long nextTurn;
+    private long parkedCountedNanos;
     private final AtomicBoolean busy = new AtomicBoolean();
     private int nextEpoch = 1;
     private volatile long lastUsedNanos;
@@ -278,6 +283,18 @@ final class FetchSession {
     private void endIfReleased() {
         if (isReleased() && busy.compareAndSet(false, true)) {
             remove(List.copyOf(wanted.keySet()));
+        }
+    }
+
+    /** Keeps a consumer of quiet topics listed as their reader. It visits every partition, and so only does that every few seconds. */
+    void countParked(ConnectionUsage usage, long nowNanos) {
+        if (active.size() == wanted.size()) {
+            parkedCountedNanos = nowNanos;
+        } else if (nowNanos - parkedCountedNanos >= COUNT_PARKED_NANOS) {
+            parkedCountedNanos = nowNanos;
+            for (SessionPartition partition : wanted.values()) {
+                partition.countRead(usage, 0, nowNanos);
+            }
         }
     }
 

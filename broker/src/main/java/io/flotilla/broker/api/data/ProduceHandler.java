@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.api.data.ProduceValidation.Verdict;
+import io.flotilla.broker.clients.ConnectionUsage;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -256,15 +257,18 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
 
     @Override
     public ProduceResponse error(RequestContext context, ProduceRequest request, ErrorCode error, String message) {
-        if (request.acks() == 0) {
-            return null;
-        }
         Answers answers = new Answers(context, request);
         ProduceResult result = ProduceResult.failed(error, message);
         for (int slot = 0; slot < answers.results.length; slot++) {
             answers.results[slot] = result;
         }
-        return answers.response();
+        // With acks=0, an error follows the results that were counted.
+        if (request.acks() != 0
+                && context.usage() != ConnectionUsage.NONE
+                && context.loop().inEventLoop()) {
+            answers.count();
+        }
+        return request.acks() == 0 ? null : answers.response();
     }
 
     /** Gathers the partitions' results from any loop. Only the last one costs a task on the connection's loop, which answers. */
@@ -315,6 +319,10 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
         }
 
         private void complete() {
+            // After a failure the request is answered, and its records are released.
+            if (!future.isDone()) {
+                count();
+            }
             if (request.acks() != 0) {
                 future.complete(response());
                 return;
@@ -328,6 +336,32 @@ public final class ProduceHandler implements Handler<ProduceRequest, ProduceResp
                 }
             }
             future.complete(null);
+        }
+
+        /** Counts the results toward the topics' usage. On the request's loop. */
+        void count() {
+            long now = clock.nanoTime();
+            int slot = 0;
+            for (int t = 0; t < request.topicData().size(); t++) {
+                ProduceRequest.Topic topic = request.topicData().get(t);
+                for (int p = 0; p < topic.partitionData().size(); p++, slot++) {
+                    ErrorCode error = results[slot].error();
+                    if (error == ErrorCode.NONE) {
+                        ByteBuf batch = topic.partitionData().get(p).records();
+                        context.usage()
+                                .wrote(
+                                        ids[slot].topicId(),
+                                        batch.readableBytes(),
+                                        RecordBatch.recordCountOf(batch),
+                                        now);
+                    } else {
+                        TopicInfo info = Partitions.topic(partitions.image(), topic.name(), topic.topicId());
+                        if (info != null) {
+                            context.usage().refused(info.id(), error, now);
+                        }
+                    }
+                }
+            }
         }
 
         ProduceResponse response() {

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.data;
 
+import io.flotilla.broker.clients.ConnectionUsage;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.ReplicaWatch;
 import io.flotilla.log.loop.TaskBatch;
@@ -40,6 +41,10 @@ final class SessionPartition {
     @Nullable
     FetchPart part;
 
+    /** Null unless the last fetch that visited the partition could read it. */
+    @Nullable
+    UUID servedTopicId;
+
     private @Nullable ReplicaWatch watch;
     private long sentHighWatermark = -1;
     private long sentLastStable = -1;
@@ -63,6 +68,12 @@ final class SessionPartition {
         sentLastStable = answer.lastStableOffset();
         sentLogStart = answer.logStartOffset();
         return news;
+    }
+
+    void countRead(ConnectionUsage usage, int bytes, long nowNanos) {
+        if (servedTopicId != null) {
+            usage.read(servedTopicId, bytes, nowNanos);
+        }
     }
 
     /** Repeats the last answer of a parked partition. */

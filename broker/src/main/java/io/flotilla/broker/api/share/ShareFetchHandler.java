@@ -3,6 +3,8 @@ package io.flotilla.broker.api.share;
 import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.api.share.ShareSessions.Member;
 import io.flotilla.broker.api.share.ShareSessions.Session;
+import io.flotilla.broker.clients.ConnectionUsage;
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.quota.Quotas;
 import io.flotilla.broker.replica.ReplicaView;
@@ -38,13 +40,16 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
     private final WaitingFetches waiting;
     private final int fetchMaxBytes;
     private final Quotas quotas;
+    private final Clock clock;
 
     /** {@code fetchMaxBytes} limits one response, save that one batch may exceed it. */
-    public ShareFetchHandler(ShareRequests requests, WaitingFetches waiting, int fetchMaxBytes, Quotas quotas) {
+    public ShareFetchHandler(
+            ShareRequests requests, WaitingFetches waiting, int fetchMaxBytes, Quotas quotas, Clock clock) {
         this.requests = requests;
         this.waiting = waiting;
         this.fetchMaxBytes = fetchMaxBytes;
         this.quotas = quotas;
+        this.clock = clock;
     }
 
     @Override
@@ -213,6 +218,7 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
             Member member,
             Map<PartitionId, AcknowledgeResult> acknowledged,
             Map<PartitionId, Acquired> outcomes) {
+        count(context.usage(), outcomes);
         Map<PartitionId, Acquired> listed = new LinkedHashMap<>(outcomes);
         if (request.shareSessionEpoch() != ShareSessions.OPENING_EPOCH) {
             listed.values().removeIf(outcome -> outcome instanceof Acquired.Later);
@@ -230,6 +236,17 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest, Share
                 .nodeEndpoints(hints.endpoints((broker, address) -> new ShareFetchResponse.NodeEndpoint(
                         broker.id(), address.host(), address.port(), broker.rack())))
                 .build();
+    }
+
+    private void count(ConnectionUsage usage, Map<PartitionId, Acquired> outcomes) {
+        long now = clock.nanoTime();
+        for (Map.Entry<PartitionId, Acquired> outcome : outcomes.entrySet()) {
+            if (outcome.getValue() instanceof Acquired.Records records) {
+                usage.read(outcome.getKey().topicId(), records.batches().readableBytes(), now);
+            } else if (outcome.getValue() instanceof Acquired.Later) {
+                usage.read(outcome.getKey().topicId(), 0, now);
+            }
+        }
     }
 
     private static ShareFetchResponse.Partition answer(

@@ -20,6 +20,12 @@ public final class MetricsProperties {
                     "The most series of active groups, topics, idle groups and partitions in one scrape, in this order of priority."
                             + " `flotilla_metrics_dropped_series` counts the rest.");
 
+    public static final Property<Integer> MAX_USERS = SECTION.integer("metrics.max.users")
+            .range(0, 10_000)
+            .byDefault("0")
+            .doc("How many users get metrics of their bytes in and out. Further users share an empty `user` label."
+                    + " 0 turns these metrics off, because `/metrics` has no login.");
+
     public static final Property<Integer> TELEMETRY_MAX_BYTES = SECTION.integer("telemetry.max.bytes")
             .range(1, Integer.MAX_VALUE)
             .byDefault("1048576")

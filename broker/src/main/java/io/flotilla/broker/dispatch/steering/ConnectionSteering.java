@@ -3,6 +3,7 @@ package io.flotilla.broker.dispatch.steering;
 import io.flotilla.broker.dispatch.steering.Steering.Standing;
 import io.flotilla.broker.request.Route;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.frame.ToolClientIds;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.MetadataResponse;
@@ -27,7 +28,8 @@ public final class ConnectionSteering {
     /** A client that asks less often is a monitor rather than stuck, and must not see a guessed leader. */
     private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(4);
     /** These show an operator what this very broker sees, and change brokers by themselves. */
-    private static final Set<String> OPERATOR_TOOLS = Set.of("flotilla-cli", "flotilla-console");
+    private static final Set<String> OPERATOR_TOOLS =
+            Set.of(ToolClientIds.COMMANDS, ToolClientIds.CONSOLE, ToolClientIds.SAMPLER);
     /** kafkajs discards a Metadata response with any error, brokers included, and reconnects to the same broker. */
     private static final short KAFKAJS_METADATA_VERSION = 6;
 

@@ -89,6 +89,7 @@ public final class ListenerComponent implements Component {
                 RequestLimits.of(parts.memory()),
                 forwarder,
                 parts.quotas(),
+                parts.usage(),
                 steering,
                 environment.scheduler().largeRequestLoop(),
                 environment.clock(),

@@ -68,7 +68,8 @@ public final class ShareComponent implements Component {
                         requests,
                         new WaitingFetches(parts.memory().pool(Pool.FETCHES)),
                         config.get(BrokerProperties.FETCH_MAX_BYTES),
-                        parts.quotas()),
+                        parts.quotas(),
+                        parts.environment().clock()),
                 new ShareAcknowledgeHandler(requests),
                 new ListBlockedQueuesHandler(partitions, parts.metadata()));
         parts.metrics().gauge("flotilla_share_sessions", "Open share sessions").follow(sessions::size);

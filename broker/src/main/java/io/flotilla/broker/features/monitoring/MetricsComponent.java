@@ -70,7 +70,8 @@ public final class MetricsComponent implements Component {
                                 expired,
                                 topics,
                                 shares.series(),
-                                groups.coordinators().rebalanceSeries()),
+                                groups.coordinators().rebalanceSeries(),
+                                parts.usage().users()),
                         parts.config().get(MetricsProperties.MAX_SERIES));
     }
 

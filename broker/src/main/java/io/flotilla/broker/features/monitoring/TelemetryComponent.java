@@ -11,6 +11,7 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.telemetry.ClientCensus;
 import io.flotilla.broker.telemetry.DescribeClientMetricsHandler;
 import io.flotilla.broker.telemetry.DescribeClientsHandler;
+import io.flotilla.broker.telemetry.DescribeTopicUsageHandler;
 import io.flotilla.broker.telemetry.GetTelemetrySubscriptionsHandler;
 import io.flotilla.broker.telemetry.PushTelemetryHandler;
 import io.flotilla.broker.telemetry.Telemetry;
@@ -19,8 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** The list of connected clients, and the metrics that they push. Its one thread exists only while it has work. */
+/** The connected clients, the topics that they use, and the metrics that they push. Its one thread exists only while it has work. */
 @NullMarked
 public final class TelemetryComponent implements Component {
     private static final int MAX_WAITING_DESCRIPTIONS = 64;
@@ -29,6 +31,7 @@ public final class TelemetryComponent implements Component {
     private final Supplier<ConnectedClients> clients;
     private final Executor worker;
     private final Telemetry telemetry;
+    private @Nullable MetadataImage lastImage;
 
     public TelemetryComponent(BrokerParts parts) {
         Scheduler scheduler = parts.environment().scheduler();
@@ -53,12 +56,17 @@ public final class TelemetryComponent implements Component {
                         telemetry, parts.environment().random()),
                 new PushTelemetryHandler(telemetry),
                 new DescribeClientsHandler(new ClientCensus(telemetry.store(), clock), clients, describing),
+                new DescribeTopicUsageHandler(parts.usage(), parts.metadata(), describing),
                 new DescribeClientMetricsHandler(telemetry.store(), describing, clock));
     }
 
     @Override
     public void metadataChanged(MetadataImage image) {
         telemetry.subscribe(image.clientMetrics());
+        if (lastImage != null) {
+            image.topicsGoneSince(lastImage).forEach(topic -> parts.usage().forget(topic.id()));
+        }
+        lastImage = image;
     }
 
     @Override

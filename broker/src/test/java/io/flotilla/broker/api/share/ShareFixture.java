@@ -236,7 +236,7 @@ abstract class ShareFixture {
 
         CompletableFuture<ShareFetchResponse> send(ShareFetchRequest.Builder request) {
             return client.ask(
-                    new ShareFetchHandler(broker, new WaitingFetches(heap), 1 << 20, TestQuotas.NONE),
+                    new ShareFetchHandler(broker, new WaitingFetches(heap), 1 << 20, TestQuotas.NONE, cluster.loop),
                     2,
                     request.build());
         }
