@@ -6,7 +6,7 @@
 @param Visit visit
 @param Listing listing
 @param boolean tail
-!{var page = listing.page(); String topic = visit.text("topic"); boolean search = listing.search(); boolean republish = RepublishForm.isOffered(visit);}
+!{var page = listing.page(); String topic = visit.text("topic"); boolean search = !listing.search().isEmpty(); boolean republish = RepublishForm.isOffered(visit);}
 !{boolean atAnEnd = visit.text("after").isEmpty() && visit.text("before").isEmpty() && !visit.text("from").matches("offset|time");}
 <div id="gaps">
   @if(!page.unavailable().isEmpty())
@@ -28,6 +28,11 @@
       <a href="${listing.nextPartitions(visit)}">Go on with the other ${Formats.number(listing.leftOut())}</a>.</p>
   @endif
 </div>
+@if(!tail)
+  @for(var field : listing.search().missingFields())
+    <p class="notice warn" data-missing-field="${field.name()}" hidden="${listing.search().examined() == 0}">@template.ui.prose(text = field.message())</p>
+  @endfor
+@endif
 <section class="card">
   <header class="records-head">
     <h2 id="summary">${tail ? "Live tail, newest first" : listing.summary()}</h2>

@@ -99,6 +99,13 @@ class FlotillaTest extends CommandFixture {
             consume t --json -f %k                   | exclude each other
             consume t --share s --group g            | exclude each other
             consume t --share s --from-beginning     | flotilla group seek
+            consume t --search x --group g           | do not work in a group
+            consume t --until-time 1h --share s      | do not work in a group
+            consume t --match regex                  | --match needs --search
+            consume t --search ( --match regex       | The regular expression is invalid
+            consume t --field a=                     | is not a condition
+            consume t --until-time 1h                | --until-time in the past needs
+            consume t --from-time 1h --until-time 2h | must be before --until-time
             consume t --until-end                    | --until-end needs
             transaction                              | Say what to do: list, describe or abort.
             transaction list --state open            | 'open' is not a state; use Empty, Ongoing,

@@ -242,6 +242,11 @@ class SchemasTest {
                 .doesNotContain("rope");
         assertThat(console.get("/topics/orders/records?field=item%3Danchor").body())
                 .contains("1 match in", "4711");
+        assertThat(console.get("/topics/orders/records?field=itme%3Danchor").body())
+                .contains("No searched record has the field <code>itme</code>", "Did you mean <code>item</code>");
+        Run searched = run("consume orders --from-beginning -e --field item=anchor -f found");
+        assertThat(searched.ok()).isEqualTo("found");
+        assertThat(searched.err()).contains("searched as bytes");
         assertThat(console.get("/topics/orders/records/download?as=jsonl").body())
                 .contains("\"valueDecoded\":{", "\"valueBase64\":");
         assertThat(console.get("/topics/orders/records?format=hex").body()).doesNotContain(":4711}");

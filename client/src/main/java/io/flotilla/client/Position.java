@@ -17,7 +17,4 @@ public sealed interface Position {
 
     /** The first record whose timestamp is this time or later; the end if there is none. */
     record Time(Instant time) implements Position {}
-
-    /** So many offsets before the end, but not before the start. Markers and compacted records take offsets too. */
-    record Last(long count) implements Position {}
 }

@@ -27,6 +27,7 @@ public final class Fuzz {
             Map.entry("tokens", "io.flotilla.broker.authn.TokenFuzzer"),
             Map.entry("client-files", "io.flotilla.cli.oauth.ClientFileFuzzer"),
             Map.entry("dead-letters", "io.flotilla.client.queues.DeadLetterFuzzer"),
+            Map.entry("searches", "io.flotilla.fuzz.SearchFuzzer"),
             Map.entry("user-dumps", "io.flotilla.fuzz.UserDumpFuzzer"),
             Map.entry("batches", "io.flotilla.fuzz.BatchFuzzer"),
             Map.entry("protobuf-schemas", "io.flotilla.fuzz.ProtobufSchemaFuzzer"),

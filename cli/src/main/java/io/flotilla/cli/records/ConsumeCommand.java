@@ -7,6 +7,7 @@ import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.PatientOutput;
+import io.flotilla.cli.output.Terminal;
 import io.flotilla.cli.output.TerminalWriter;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
@@ -18,10 +19,16 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.GroupMember;
 import io.flotilla.client.groups.GroupReader;
 import io.flotilla.client.groups.ShareMember;
+import io.flotilla.client.records.Decoder;
 import io.flotilla.client.records.Fetcher;
+import io.flotilla.client.records.LastRecords;
 import io.flotilla.client.records.Outcome;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.console.schemas.RegistryDecoder;
+import io.flotilla.console.search.Search;
+import io.flotilla.schemas.client.RecordDecoder;
+import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.wire.record.Record;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -29,6 +36,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -81,7 +90,7 @@ public final class ConsumeCommand implements Runnable {
             description = "Likewise, with the first record of this time or later: " + TimeArgument.FORMS + ".")
     private Instant fromTime;
 
-    @Option(names = "--last", paramLabel = "N", description = "Likewise, N offsets before the end of each partition.")
+    @Option(names = "--last", paramLabel = "N", description = "Likewise, with the last N records of each partition.")
     private Long last;
 
     @Option(names = "--partition", paramLabel = "N", description = "Only this partition.")
@@ -123,6 +132,9 @@ public final class ConsumeCommand implements Runnable {
             description = "End after the records that exist now.")
     private boolean untilEnd;
 
+    @Mixin
+    private ScanOptions scanOptions;
+
     @Option(names = "--timeout-ms", paramLabel = "MS", description = "End when no record came for so long.")
     private Long timeoutMs;
 
@@ -151,7 +163,7 @@ public final class ConsumeCommand implements Runnable {
     @Option(
             names = "--context",
             paramLabel = "NAME",
-            description = "With --decode, the registry's context that has the schemas.")
+            description = "With --decode or a search, the registry's context that has the schemas.")
     private String context = ".";
 
     private List<String> topics;
@@ -159,6 +171,12 @@ public final class ConsumeCommand implements Runnable {
 
     /** Of the record that is being printed; known only with --json. */
     private Outcome outcome = Outcome.COMMITTED;
+
+    /** Null unless a search or an end time chooses the records. */
+    private Scan scan;
+
+    /** Null until a scan begins. */
+    private ScanProgress progress;
 
     private boolean reachedEnd;
     private OutputStream out;
@@ -181,7 +199,8 @@ public final class ConsumeCommand implements Runnable {
         try (KafkaClient client = cluster.connect(this::waitOn)) {
             topics = selection.resolve(client);
             if (group != null) {
-                readInGroup(new GroupMember(client, group, topics, isolation, start(), this::warn));
+                readInGroup(new GroupMember(
+                        client, group, topics, isolation, partitions -> starts(client, partitions), this::warn));
             } else if (share != null) {
                 readInGroup(new ShareMember(client, share, topics, this::wanted, this::warn));
             } else {
@@ -237,12 +256,33 @@ public final class ConsumeCommand implements Runnable {
         usage.require(last == null || last > 0, "--last must be 1 or more");
         usage.require(maxMessages == null || maxMessages > 0, "--max-messages must be 1 or more");
         usage.require(timeoutMs == null || timeoutMs > 0, "--timeout-ms must be 1 or more");
+        boolean startsAtEnd = last == null && start() instanceof Position.End;
+        usage.require(!untilEnd || !startsAtEnd, "--until-end needs --from-beginning, --from-time, --last or --offset");
+        Search search = scanOptions.search(usage);
+        Instant until = scanOptions.untilTime();
         usage.require(
-                !untilEnd || !(start() instanceof Position.End),
-                "--until-end needs --from-beginning, --from-time, --last or --offset");
-        usage.require(decode || usage.given("--registry", "--context") == 0, "--registry and --context need --decode");
+                until == null || !startsAtEnd || until.isAfter(Instant.now()),
+                "--until-time in the past needs --from-beginning, --from-time, --last or --offset");
+        usage.require(
+                until == null || fromTime == null || fromTime.isBefore(until),
+                "--from-time must be before --until-time");
+        usage.require(
+                decode || !search.isEmpty() || usage.given("--registry", "--context") == 0,
+                "--registry and --context need --decode, --search or --field");
         usage.require(json || !headerMap, "--header-map needs --json");
-        Decoding decoding = decode ? new Decoding(registry.connect(cluster), context, this::warn) : null;
+        if (until != null || !search.isEmpty()) {
+            TimeRange range = until == null ? null : new TimeRange(fromTime, until);
+            scan = new Scan(search, new SearchDecoder(this::decoder, this::warn), range, this::warn);
+        }
+        chooseFormat(usage);
+    }
+
+    private Decoder decoder() {
+        return new RegistryDecoder(new RecordDecoder(registry.connect(cluster), SchemaLimits.DEFAULT), context);
+    }
+
+    private void chooseFormat(Usage usage) {
+        Decoding decoding = decode ? new Decoding(decoder(), this::warn) : null;
         try {
             UnaryOperator<RecordFormat.Part> shown =
                     spec.commandLine().getOut() instanceof TerminalWriter ? RecordFormat::escaping : part -> part;
@@ -262,10 +302,21 @@ public final class ConsumeCommand implements Runnable {
         if (fromTime != null) {
             return new Position.Time(fromTime);
         }
-        if (last != null) {
-            return new Position.Last(last);
-        }
         return fromBeginning ? new Position.Start() : new Position.End();
+    }
+
+    private SortedMap<TopicPartition, Long> starts(KafkaClient client, List<TopicPartition> partitions) {
+        return last == null
+                ? new Offsets(client).at(partitions, start(), isolation)
+                : lastBefore(client, ends(client, partitions));
+    }
+
+    private SortedMap<TopicPartition, Long> lastBefore(KafkaClient client, Map<TopicPartition, Long> ends) {
+        return new LastRecords(client, isolation, this::warn, this::goOn).before(ends, last);
+    }
+
+    private Map<TopicPartition, Long> ends(KafkaClient client, List<TopicPartition> partitions) {
+        return new Offsets(client).at(partitions, new Position.End(), isolation);
     }
 
     private long wanted() {
@@ -306,6 +357,7 @@ public final class ConsumeCommand implements Runnable {
     }
 
     private void warn(String message) {
+        hideProgress();
         message.lines().forEach(line -> spec.commandLine().getErr().println("flotilla: " + line));
     }
 
@@ -316,23 +368,70 @@ public final class ConsumeCommand implements Runnable {
         List<TopicPartition> partitions = topics.stream()
                 .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())
                 .toList();
-        fetcher.assign(new Offsets(client).at(partitions, start(), isolation));
+        Map<TopicPartition, Long> ends = untilEnd || last != null || scan != null ? ends(client, partitions) : Map.of();
+        fetcher.assign(last == null ? starts(client, partitions) : lastBefore(client, ends));
         if (untilEnd) {
-            fetcher.stopAt(new Offsets(client).at(partitions, new Position.End(), isolation));
+            fetcher.stopAt(ends);
+        }
+        if (scan != null) {
+            progress =
+                    new ScanProgress(showsProgress() ? spec.commandLine().getErr() : null, fetcher.positions(), ends);
         }
         lastPrinted = System.nanoTime();
-        boolean isOffsetGood = offset == null;
-        while (goOn() && !fetcher.isDone()) {
-            if (isOffsetGood) {
-                fetcher.pollNearest(printer(), this::warn);
-            } else {
-                fetcher.poll(printer(), this::warn);
-                isOffsetGood = true;
+        try (Scan running = scan) {
+            for (boolean first = true; goOn(); first = false) {
+                if (running != null && !untilEnd) {
+                    running.limit(fetcher, () -> ends(client, partitions));
+                }
+                if (fetcher.isDone()) {
+                    break;
+                }
+                poll(fetcher, first && offset != null);
             }
-            flush();
-            answered();
+        } finally {
+            hideProgress();
         }
         reachedEnd = fetcher.isDone();
+    }
+
+    /** @param exact whether a missing offset is a failure, as the user's own is */
+    private void poll(Fetcher fetcher, boolean exact) {
+        Fetcher.RecordHandler handler = scan == null ? this::print : this::printIfSelected;
+        if (exact) {
+            fetcher.poll(handler, this::warn);
+        } else {
+            fetcher.pollNearest(handler, this::warn);
+        }
+        flush();
+        answered();
+        if (scan != null && progress.update(fetcher.positions(), printed)) {
+            scan.reportMissingFields();
+        }
+    }
+
+    /** The bar would erase a record that does not end its line. */
+    private boolean showsProgress() {
+        return Terminal.shows("stderr") && (json || pattern.endsWith("\\n") || !Terminal.shows("stdout"));
+    }
+
+    private void hideProgress() {
+        if (progress != null) {
+            progress.hide();
+        }
+    }
+
+    private boolean printIfSelected(TopicPartition fromPartition, Record record) {
+        if (scan.selects(fromPartition, record)) {
+            if (spec.commandLine().getOut() instanceof TerminalWriter) {
+                hideProgress();
+            }
+            return print(fromPartition, record);
+        }
+        if (progress.existed(fromPartition, record.offset())) {
+            // --timeout-ms limits the wait for new matches. It must not cut off the search of existing records.
+            lastPrinted = System.nanoTime();
+        }
+        return goOn();
     }
 
     private boolean goOn() {

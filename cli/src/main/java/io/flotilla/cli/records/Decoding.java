@@ -6,10 +6,6 @@ import io.flotilla.cli.output.Escapes;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
-import io.flotilla.console.schemas.RegistryDecoder;
-import io.flotilla.schemas.client.RecordDecoder;
-import io.flotilla.schemas.client.RegistryClient;
-import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -30,8 +26,8 @@ final class Decoding {
     private final Set<String> ambiguities = new HashSet<>();
     private long failures;
 
-    Decoding(RegistryClient registry, String context, Consumer<String> warnings) {
-        this.decoder = new RegistryDecoder(new RecordDecoder(registry, SchemaLimits.DEFAULT), context);
+    Decoding(Decoder decoder, Consumer<String> warnings) {
+        this.decoder = decoder;
         this.warnings = warnings;
     }
 

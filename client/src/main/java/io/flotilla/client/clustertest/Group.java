@@ -7,6 +7,7 @@ import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.GroupMember;
+import io.flotilla.client.topics.Offsets;
 import io.flotilla.wire.record.Record;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,7 @@ final class Group {
                         plan.name(),
                         plan.topics(),
                         Isolation.READ_COMMITTED,
-                        new Position.Start(),
+                        fresh -> new Offsets(kafka).at(fresh, new Position.Start(), Isolation.READ_COMMITTED),
                         skipped -> {});
             }
             member.poll(this::accept);

@@ -2,12 +2,10 @@ package io.flotilla.client.groups;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
-import io.flotilla.client.Position;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.Fetcher;
-import io.flotilla.client.topics.Offsets;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.HeartbeatRequest;
 import io.flotilla.wire.message.HeartbeatResponse;
@@ -46,7 +44,7 @@ public final class GroupMember implements GroupReader {
     private final String group;
     private final List<String> topics;
     private final Isolation isolation;
-    private final Position whereNothingCommitted;
+    private final StartOffsets whereNothingCommitted;
     private final Consumer<String> warnings;
 
     private int coordinator;
@@ -57,6 +55,12 @@ public final class GroupMember implements GroupReader {
     private long lastCommit;
     private SortedMap<TopicPartition, Long> committed = new TreeMap<>();
 
+    /** Finds where to begin in partitions without a committed offset. */
+    @FunctionalInterface
+    public interface StartOffsets {
+        SortedMap<TopicPartition, Long> of(List<TopicPartition> partitions);
+    }
+
     /**
      * @param whereNothingCommitted where to begin in a partition for which the group has no offset
      * @param warnings is told, in words for a user, when records are gone that the group has not read
@@ -66,7 +70,7 @@ public final class GroupMember implements GroupReader {
             String group,
             List<String> topics,
             Isolation isolation,
-            Position whereNothingCommitted,
+            StartOffsets whereNothingCommitted,
             Consumer<String> warnings) {
         this.client = client;
         this.fetcher = new Fetcher(client, topics, isolation);
@@ -230,10 +234,14 @@ public final class GroupMember implements GroupReader {
 
     /** Begins reading the assigned partitions where the group stopped. */
     private void begin(List<TopicPartition> partitions) {
-        SortedMap<TopicPartition, Long> positions =
-                new Offsets(client).at(partitions, whereNothingCommitted, isolation);
         committed = new CommittedOffsets(client, coordinator).read(group, partitions, fetcher.directory());
-        positions.putAll(committed);
+        SortedMap<TopicPartition, Long> positions = new TreeMap<>(committed);
+        List<TopicPartition> fresh = partitions.stream()
+                .filter(partition -> !committed.containsKey(partition))
+                .toList();
+        if (!fresh.isEmpty()) {
+            positions.putAll(whereNothingCommitted.of(fresh));
+        }
         fetcher.assign(positions);
         lastHeartbeat = System.nanoTime();
         // Due at once: where nothing was committed, the next run is to begin here too, not at the end there is then.

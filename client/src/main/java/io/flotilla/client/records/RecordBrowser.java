@@ -185,9 +185,6 @@ public final class RecordBrowser {
         if (position instanceof Position.Offset given) {
             return given.offset();
         }
-        if (position instanceof Position.Last last) {
-            return end - last.count();
-        }
         if (position instanceof Position.Time) {
             return atTime;
         }

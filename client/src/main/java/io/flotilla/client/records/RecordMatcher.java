@@ -1,13 +1,10 @@
 package io.flotilla.client.records;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.flotilla.client.TopicPartition;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordCursor;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -33,25 +30,11 @@ final class RecordMatcher {
 
     /** A record with too many headers always matches, so that a search does not silently miss it. */
     boolean matches(RecordCursor record) {
-        if (record.headerCount() > MAX_HEADERS) {
+        if (query.filter().equals(RecordFilter.ALL) || record.headerCount() > MAX_HEADERS) {
             return true;
         }
-        return query.filter().matches(new RecordFilter.Candidate() {
-            @Override
-            public @Nullable ByteBuf key() {
-                return shown(record.key(), decodeKey(record.key(), headers()));
-            }
-
-            @Override
-            public @Nullable ByteBuf value() {
-                return shown(record.value(), decodeValue(record.key(), record.value(), headers()));
-            }
-
-            @Override
-            public List<RecordHeader> headers() {
-                return record.headers();
-            }
-        });
+        Record whole = new Record(record.offset(), record.timestamp(), record.key(), record.value(), record.headers());
+        return query.filter().matches(new Candidate(partition.topic(), whole, query.decoder()));
     }
 
     /** Copies the record. Decoding waits for the call, because a backward read drops most of what it has matched. */
@@ -94,12 +77,6 @@ final class RecordMatcher {
 
     private @Nullable Decoded decodeValue(@Nullable ByteBuf key, @Nullable ByteBuf value, List<RecordHeader> headers) {
         return value == null ? null : query.decoder().decodeValue(partition.topic(), key, value, headers);
-    }
-
-    private static @Nullable ByteBuf shown(@Nullable ByteBuf bytes, @Nullable Decoded decoded) {
-        return (decoded == null || decoded.json() == null)
-                ? bytes
-                : Unpooled.wrappedBuffer(decoded.json().getBytes(UTF_8));
     }
 
     private static List<RecordHeader> headers(RecordCursor record) {

@@ -44,10 +44,6 @@ public final class Offsets {
         SortedMap<TopicPartition, Long> offsets = list(partitions, Topics.LATEST, isolation);
         if (position instanceof Position.Time since) {
             offsets.putAll(list(partitions, Math.max(0, since.time().toEpochMilli()), isolation));
-        } else if (position instanceof Position.Last last) {
-            list(partitions, Topics.EARLIEST, isolation)
-                    .forEach((partition, start) ->
-                            offsets.computeIfPresent(partition, (same, end) -> Math.max(start, end - last.count())));
         }
         return offsets;
     }

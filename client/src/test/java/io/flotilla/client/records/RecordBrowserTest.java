@@ -228,8 +228,8 @@ class RecordBrowserTest {
         Predicate<ByteBuf> contains = bytes -> bytes != null && ByteBufUtil.indexOf(bytes(search), bytes) >= 0;
         return search.isEmpty()
                 ? RecordFilter.ALL
-                : record -> contains.test(record.key())
-                        || contains.test(record.value())
+                : record -> record.keyForms().stream().anyMatch(contains)
+                        || record.valueForms().stream().anyMatch(contains)
                         || record.headers().stream()
                                 .anyMatch(header -> header.key().contains(search) || contains.test(header.value()));
     }

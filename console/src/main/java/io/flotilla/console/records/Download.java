@@ -51,7 +51,7 @@ final class Download implements RecordScan.Visitor {
         Decoder decoder = file.decoder();
         RecordQuery query = new RecordQuery(
                 Direction.FORWARD,
-                Queries.filter(visit),
+                Queries.search(visit),
                 Queries.isolation(visit),
                 1,
                 0,

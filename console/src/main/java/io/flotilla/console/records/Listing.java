@@ -1,6 +1,7 @@
 package io.flotilla.console.records;
 
 import io.flotilla.client.records.RecordBrowser.Page;
+import io.flotilla.console.search.Search;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Visit;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A page of records, with the links that lead on from it.
  *
  * @param forward whether it lists the oldest first
- * @param search whether a filter chose the records
+ * @param search what chose the records; it may be empty
  * @param busy whether other searches left this one no time to read
  * @param partitions those that were read, in order
  * @param leftOut how many more were asked for than a page reads
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record Listing(
         Page page,
         boolean forward,
-        boolean search,
+        Search search,
         boolean busy,
         Rendering rendering,
         List<Integer> partitions,
@@ -37,7 +38,7 @@ public record Listing(
     /** Says how far the page got. */
     public String summary() {
         String order = forward ? "oldest first" : "newest first";
-        if (!search) {
+        if (search.isEmpty()) {
             return page.found().isEmpty()
                     ? "Records"
                     : Formats.count(page.found().size(), "record") + ", " + order;

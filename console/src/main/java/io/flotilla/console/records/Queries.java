@@ -9,13 +9,14 @@ import io.flotilla.client.records.RecordFilter;
 import io.flotilla.client.records.RecordQuery;
 import io.flotilla.client.records.RecordQuery.Direction;
 import io.flotilla.client.records.RecordScan;
+import io.flotilla.console.search.Search;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.record.Record;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads what the requests about records share: the filter, the isolation, and the address of one record. */
+/** Reads what the requests about records share: the search, the isolation, and the address of one record. */
 final class Queries {
     static final long MAX_BYTES = 64 << 20;
     static final long MAX_MILLIS = 2_000;
@@ -28,8 +29,8 @@ final class Queries {
 
     private Queries() {}
 
-    static RecordFilter filter(Visit visit) {
-        return Filters.of(visit.text("q"), visit.text("match"), visit.text("field"));
+    static Search search(Visit visit) {
+        return new Search(visit.text("q"), visit.text("match"), visit.text("field"));
     }
 
     static Isolation isolation(Visit visit) {

@@ -11,6 +11,7 @@ import io.flotilla.client.records.RecordQuery;
 import io.flotilla.client.records.RecordQuery.Direction;
 import io.flotilla.console.schemas.PageDecoder;
 import io.flotilla.console.schemas.RegistryAccess;
+import io.flotilla.console.search.Search;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Positions;
@@ -56,16 +57,16 @@ public final class RecordPages {
     }
 
     private static Listing list(Visit visit, PageDecoder decoder, SearchSlots slots) {
-        RecordFilter filter = Queries.filter(visit);
-        if (filter.equals(RecordFilter.ALL)) {
-            return list(visit, decoder, filter, Queries.MAX_MILLIS);
+        Search search = Queries.search(visit);
+        if (search.isEmpty()) {
+            return list(visit, decoder, search, Queries.MAX_MILLIS);
         }
         long millis = visit.isFromScript() && visit.text("tail").isEmpty() ? Queries.STEP_MILLIS : Queries.MAX_MILLIS;
-        return slots.run(() -> list(visit, decoder, filter, millis), () -> list(visit, decoder, filter, 0));
+        return slots.run(() -> list(visit, decoder, search, millis), () -> list(visit, decoder, search, 0));
     }
 
     /** With no time to read, the page only says where the search goes on. */
-    private static Listing list(Visit visit, PageDecoder decoder, RecordFilter filter, long maxMillis) {
+    private static Listing list(Visit visit, PageDecoder decoder, Search search, long maxMillis) {
         Rendering rendering = Rendering.named(visit.text("format"));
         boolean tail = !visit.text("tail").isEmpty();
         Position from = Positions.position(visit, "from");
@@ -74,7 +75,7 @@ public final class RecordPages {
         boolean forward = !tail && before.isEmpty() && (!after.isEmpty() || !(from instanceof Position.End));
         RecordQuery query = new RecordQuery(
                 forward ? Direction.FORWARD : Direction.BACKWARD,
-                filter,
+                search.isEmpty() ? RecordFilter.ALL : search,
                 Queries.isolation(visit),
                 MAX_RECORDS,
                 LIST_EXCERPT_BYTES,
@@ -90,7 +91,7 @@ public final class RecordPages {
         return new Listing(
                 page,
                 forward,
-                !filter.equals(RecordFilter.ALL),
+                search,
                 maxMillis == 0,
                 rendering,
                 partitions,

@@ -2,7 +2,6 @@ package io.flotilla.console.schemas;
 
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
-import io.flotilla.schemas.client.RecordDecoder;
 import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
@@ -28,7 +27,7 @@ public final class PageDecoder implements Decoder {
 
     @Override
     public @Nullable Decoded decode(String topic, boolean isKey, ByteBuf bytes, List<RecordHeader> headers) {
-        if (!on || !RecordDecoder.namesSchema(bytes.nioBuffer(), RegistryDecoder.header(isKey, headers))) {
+        if (!on || !RegistryDecoder.namesSchema(isKey, bytes, headers)) {
             return null;
         }
         if (System.nanoTime() - startNanos > MAX_TIME.toNanos()) {

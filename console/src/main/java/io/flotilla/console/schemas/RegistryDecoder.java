@@ -32,7 +32,13 @@ public record RegistryDecoder(RecordDecoder schemas, String context) implements 
                 schema == null ? 0 : schema.version(),
                 result.json(),
                 result.problem(),
-                result.ambiguity());
+                result.ambiguity(),
+                result.otherForms());
+    }
+
+    /** Whether {@link #decode} would return a result. It asks no registry. */
+    public static boolean namesSchema(boolean isKey, ByteBuf bytes, List<RecordHeader> headers) {
+        return RecordDecoder.namesSchema(bytes.nioBuffer(), header(isKey, headers));
     }
 
     static @Nullable ByteBuffer header(boolean isKey, List<RecordHeader> headers) {

@@ -36,9 +36,20 @@ function startTask(id, text) {
 const list = document.getElementById("records");
 const onward = () => document.querySelector(".pager [rel=next]");
 
+/** A field is missing only if every step missed it. A step that searched no record hides its notices. */
+function keepMissingFields(page) {
+  const notices = root => [...root.querySelectorAll("[data-missing-field]")];
+  for (const notice of notices(document)) {
+    const again = notices(page).find(other => other.dataset.missingField === notice.dataset.missingField);
+    if (!again) notice.remove();
+    else if (notice.hidden) notice.replaceWith(again);
+  }
+}
+
 /** Adds one step's matches, and takes over its notices and its link to the next step. */
 function addStep(page) {
   list.append(...page.getElementById("records").children);
+  keepMissingFields(page);
   const gaps = document.getElementById("gaps");
   if (page.getElementById("gaps").children.length > 0) gaps.replaceWith(page.getElementById("gaps"));
   const empty = document.querySelector(".empty");

@@ -31,6 +31,7 @@ final class AvroDecoder {
     private final @Nullable StringBuilder out;
 
     private long valuesLeft;
+    private boolean namesBranches = true;
 
     AvroDecoder(ByteBuffer payload, SchemaLimits limits, @Nullable StringBuilder out) {
         this.in = payload.slice().order(ByteOrder.LITTLE_ENDIAN);
@@ -38,6 +39,12 @@ final class AvroDecoder {
         this.path = new FieldPath(limits.maxDepth());
         this.out = out;
         this.valuesLeft = FREE_VALUES + (long) VALUES_PER_BYTE * in.remaining();
+    }
+
+    /** Prints the value of every union plainly, also where that hides its branch. */
+    AvroDecoder withoutBranchNames() {
+        namesBranches = false;
+        return this;
     }
 
     void read(Schema type) throws InvalidDataException {
@@ -203,7 +210,7 @@ final class AvroDecoder {
     /** Prints the plain value, unless the encoder could take it for another branch or for a wrapper. */
     private void union(Schema union) throws InvalidDataException {
         Schema branch = choose(union.getTypes(), "union");
-        if (out == null) {
+        if (out == null || !namesBranches) {
             value(branch);
             return;
         }

@@ -177,6 +177,14 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
         return json.toString();
     }
 
+    /** A search need not name the branch of a union. */
+    @Override
+    public List<String> otherForms(ByteBuffer payload) throws InvalidDataException {
+        StringBuilder json = new StringBuilder();
+        new AvroDecoder(payload, limits, json).withoutBranchNames().read(root);
+        return List.of(json.toString());
+    }
+
     @Override
     public TypedReader typedReader() {
         return new TypedAvro(root, name(), limits);

@@ -9,7 +9,9 @@ import io.flotilla.schemas.model.SchemaId;
 import io.flotilla.schemas.model.SchemaLimits;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +53,15 @@ public final class RecordDecoder {
      * @param id the id or GUID that the record names
      * @param schema null if the lookup failed
      * @param ambiguity see {@link Schema#ambiguity}
+     * @param otherForms see {@link Schema#otherForms}; it reads the data again
      */
     public record Result(
             String id,
             @Nullable SchemaVersion schema,
             @Nullable String json,
             @Nullable String problem,
-            @Nullable String ambiguity) {}
+            @Nullable String ambiguity,
+            Supplier<List<String>> otherForms) {}
 
     public RecordDecoder(RegistryClient registry, SchemaLimits limits) {
         this.registry = registry;
@@ -101,7 +105,7 @@ public final class RecordDecoder {
                 misses.put(key, problem);
             }
         }
-        return new Result(name(key.id()), null, null, problem, null);
+        return new Result(name(key.id()), null, null, problem, null, List::of);
     }
 
     /** Small numbers in eight bytes look like id 0, which registries do not assign. */
@@ -120,9 +124,19 @@ public final class RecordDecoder {
                     known.version(),
                     known.schema().decode(payload),
                     null,
-                    known.schema().ambiguity(payload));
+                    known.schema().ambiguity(payload),
+                    () -> otherForms(known.schema(), payload));
         } catch (InvalidDataException e) {
-            return new Result(id, known.version(), null, String.valueOf(e.getMessage()), null);
+            return new Result(id, known.version(), null, String.valueOf(e.getMessage()), null, List::of);
+        }
+    }
+
+    private static List<String> otherForms(Schema schema, ByteBuffer payload) {
+        try {
+            return schema.otherForms(payload);
+        } catch (InvalidDataException tooLarge) {
+            // The payload has been decoded once, so only the limit on size is left to exceed.
+            return List.of();
         }
     }
 

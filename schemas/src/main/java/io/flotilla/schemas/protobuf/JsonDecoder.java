@@ -13,6 +13,8 @@ import io.flotilla.schemas.model.SchemaLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Prints one message in Protobuf's canonical JSON mapping. Protobuf's own printer misnames extensions and fails on an {@code Any} of an
@@ -21,18 +23,29 @@ import java.util.Map;
 final class JsonDecoder {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().omittingInsignificantWhitespace();
 
+    /** Which fields appear, and under which names. A field that can be unset never appears with its default. */
+    enum Form {
+        CANONICAL,
+        WITH_DEFAULTS,
+        /** With defaults, and with the names of the {@code .proto} file. */
+        AS_DECLARED
+    }
+
+    private final Form form;
     private final PayloadTypes types;
     private final SchemaLimits limits;
     private final BoundedJson out;
 
-    private JsonDecoder(PayloadTypes types, SchemaLimits limits) {
+    private JsonDecoder(Form form, PayloadTypes types, SchemaLimits limits) {
+        this.form = form;
         this.types = types;
         this.limits = limits;
         this.out = new BoundedJson(limits);
     }
 
-    static String print(Message message, PayloadTypes types, SchemaLimits limits) throws InvalidDataException {
-        JsonDecoder decoder = new JsonDecoder(types, limits);
+    static String print(Message message, Form form, PayloadTypes types, SchemaLimits limits)
+            throws InvalidDataException {
+        JsonDecoder decoder = new JsonDecoder(form, types, limits);
         try {
             decoder.message(message);
             return decoder.out.toString();
@@ -51,12 +64,20 @@ final class JsonDecoder {
                     message.getField(type.findFieldByNumber(2)));
             out.append('}');
         } else if (types.plain || PayloadTypes.hasOwnJsonForm(type)) {
-            PRINTER.appendTo(message, out);
+            printer().appendTo(message, out);
         } else {
             out.append('{');
             fields(message);
             out.append('}');
         }
+    }
+
+    private JsonFormat.Printer printer() {
+        return switch (form) {
+            case CANONICAL -> PRINTER;
+            case WITH_DEFAULTS -> PRINTER.alwaysPrintFieldsWithNoPresence();
+            case AS_DECLARED -> PRINTER.alwaysPrintFieldsWithNoPresence().preservingProtoFieldNames();
+        };
     }
 
     private void any(String url, ByteString bytes) throws IOException {
@@ -81,15 +102,24 @@ final class JsonDecoder {
     }
 
     private void fields(Message message) throws IOException {
-        for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
+        Map<FieldDescriptor, Object> values = new TreeMap<>(message.getAllFields());
+        if (form != Form.CANONICAL) {
+            message.getDescriptorForType().getFields().stream()
+                    .filter(field -> !field.hasPresence())
+                    .forEach(field -> values.putIfAbsent(field, message.getField(field)));
+        }
+        for (Map.Entry<FieldDescriptor, Object> entry : values.entrySet()) {
             FieldDescriptor field = entry.getKey();
-            String name = field.isExtension() ? "[" + field.getFullName() + "]" : field.getJsonName();
+            String name = field.isExtension()
+                    ? "[" + field.getFullName() + "]"
+                    : form == Form.AS_DECLARED ? field.getName() : field.getJsonName();
             if (PayloadTypes.holdsMessages(field)) {
                 name(name);
                 messages(field, entry.getValue());
             } else {
                 BoundedJson alone = new BoundedJson(limits);
-                PRINTER.preservingProtoFieldNames()
+                (form == Form.CANONICAL ? PRINTER : PRINTER.includingDefaultValueFields(Set.of(field)))
+                        .preservingProtoFieldNames()
                         .appendTo(message.newBuilderForType().setField(field, entry.getValue()), alone);
                 String object = alone.toString();
                 if (!object.equals("{}")) {

@@ -137,6 +137,15 @@ public final class ProtobufSchema implements Schema {
         return print(toMessage(read(payload)));
     }
 
+    /** Both forms have the default values. One has the JSON names, and one the names of the {@code .proto} file. */
+    @Override
+    public List<String> otherForms(ByteBuffer payload) throws InvalidDataException {
+        Message message = toMessage(read(payload));
+        return List.of(
+                JsonDecoder.print(message, JsonDecoder.Form.WITH_DEFAULTS, types, limits),
+                JsonDecoder.print(message, JsonDecoder.Form.AS_DECLARED, types, limits));
+    }
+
     @Override
     public @Nullable String ambiguity(ByteBuffer payload) throws InvalidDataException {
         if (payload.hasRemaining() && payload.get(payload.position()) == 0) {
@@ -150,7 +159,7 @@ public final class ProtobufSchema implements Schema {
     }
 
     String print(Message message) throws InvalidDataException {
-        return JsonDecoder.print(message, types, limits);
+        return JsonDecoder.print(message, JsonDecoder.Form.CANONICAL, types, limits);
     }
 
     /**

@@ -1,12 +1,12 @@
-package io.flotilla.console.records;
+package io.flotilla.console.search;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.flotilla.console.web.Refusal;
+import io.flotilla.client.ClientException;
 import java.time.Duration;
 
-/** A user's regular expression, with limits on its size and its time. Exceeding them is a {@link Refusal}. For one thread. */
+/** A user's regular expression, with limits on its size and its time. Exceeding them is a {@link ClientException}. For one thread. */
 final class SearchRegex {
     /** RE2 writes counted repetitions out, so nested ones multiply. It also recurses once for each optional copy. */
     private static final int MAX_COPIES = 1_000;
@@ -33,7 +33,7 @@ final class SearchRegex {
         try {
             pattern = Pattern.compile(expression);
         } catch (PatternSyntaxException e) {
-            throw Refusal.badInput("The regular expression is invalid: " + e.getDescription()
+            throw ClientException.fatal("The regular expression is invalid: " + e.getDescription()
                     + ". The syntax is RE2's, which has no lookaround and no backreferences.");
         }
         if (pattern.programSize() > MAX_INSTRUCTIONS) {
@@ -41,8 +41,8 @@ final class SearchRegex {
         }
     }
 
-    private static Refusal tooLarge() {
-        return Refusal.badInput("The regular expression repeats too much. Use smaller counts, or * and +.");
+    private static ClientException tooLarge() {
+        return ClientException.fatal("The regular expression repeats too much. Use smaller counts, or * and +.");
     }
 
     /** An upper bound on how often one character of the expression is written out. */
@@ -77,7 +77,7 @@ final class SearchRegex {
         @Override
         public char charAt(int index) {
             if (++reads % READS_PER_CLOCK_CHECK == 0 && System.nanoTime() - startNanos > maxTimePerText.toNanos()) {
-                throw Refusal.badInput("The regular expression took more than " + maxTimePerText.toSeconds()
+                throw ClientException.fatal("The regular expression took more than " + maxTimePerText.toSeconds()
                         + " s for one record. Simplify it, or search for text.");
             }
             return text.charAt(index);
