@@ -72,7 +72,7 @@ public final class KeySample {
         RecordQuery query = new RecordQuery(
                 RecordQuery.Direction.BACKWARD,
                 // Tombstones that missed their keys must not hide those keys.
-                record -> record.value() != null,
+                record -> !record.valueForms().isEmpty(),
                 Isolation.READ_UNCOMMITTED,
                 MAX_RECORDS,
                 4 * MAX_KEY_BYTES,
