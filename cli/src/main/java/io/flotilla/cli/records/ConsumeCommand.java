@@ -396,11 +396,10 @@ public final class ConsumeCommand implements Runnable {
 
     /** @param exact whether a missing offset is a failure, as the user's own is */
     private void poll(Fetcher fetcher, boolean exact) {
-        Fetcher.RecordHandler handler = scan == null ? this::print : this::printIfSelected;
         if (exact) {
-            fetcher.poll(handler, this::warn);
+            fetcher.poll(printer(), this::warn);
         } else {
-            fetcher.pollNearest(handler, this::warn);
+            fetcher.pollNearest(printer(), this::warn);
         }
         flush();
         answered();
@@ -441,11 +440,12 @@ public final class ConsumeCommand implements Runnable {
     }
 
     private Fetcher.RecordHandler printer() {
+        Fetcher.RecordHandler plain = scan == null ? this::print : this::printIfSelected;
         Fetcher.OutcomeHandler marking = (from, record, itsOutcome) -> {
             outcome = itsOutcome;
-            return print(from, record);
+            return plain.handle(from, record);
         };
-        return json ? marking : this::print;
+        return json ? marking : plain;
     }
 
     private boolean print(TopicPartition fromPartition, Record record) {

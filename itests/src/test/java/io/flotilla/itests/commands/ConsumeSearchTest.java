@@ -50,6 +50,11 @@ final class ConsumeSearchTest {
             assertThat(cli.out(committed + "2 -e")).isEqualTo("b\nc\n");
             assertThat(cli.out(committed + "4 -e")).isEqualTo("a\nb\nc\n");
             assertThat(cli.out("consume last-txn --last 3 -e")).isEqualTo("c\naborted\nopen\n");
+            assertThat(cli.out("consume last-txn --last 2 -e --json --search abort")
+                            .lines())
+                    .singleElement()
+                    .asString()
+                    .contains("\"transaction\": \"aborted\"");
             assertThat(cli.out(committed + "2 -n 1 --group last-txn")).isEqualTo("b\n");
             assertThat(cli.out(committed + "3 -n 1 --group last-txn")).isEqualTo("c\n");
             producer.abortTransaction();
