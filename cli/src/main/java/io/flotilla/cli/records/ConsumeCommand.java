@@ -170,7 +170,6 @@ public final class ConsumeCommand implements Runnable {
     private RecordFormat.Part format;
 
     /** Of the record that is being printed; known only with --json. */
-    /** Of the record that is being printed; known only with --json. */
     private Outcome outcome = Outcome.COMMITTED;
 
     /** Null unless a search or an end time chooses the records. */
