@@ -9,9 +9,12 @@ import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteRecordsResponse;
 import io.flotilla.wire.message.DescribeLagRequest;
 import io.flotilla.wire.message.DescribeLagResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +30,7 @@ class LagTest {
     private static final String SECONDS = "flotilla_group_lag_seconds{group=\"g\",topic=\"t\"}";
     private static final long UNKNOWN = -1;
 
-    private final CalmCluster cluster = new CalmCluster(Map.of());
+    private final CalmCluster cluster = new CalmCluster(Map.of("log.cleaner.backoff.ms", "500"));
     private final ScriptedProducer producer = new ScriptedProducer(cluster);
 
     @BeforeEach
@@ -92,6 +95,23 @@ class LagTest {
         assertLag(2);
         trim(4);
         assertLag(0);
+    }
+
+    @Test
+    void compactedOffsetsDoNotCount() throws IOException {
+        produceTwo();
+        produceTwo();
+        commit(0);
+        assertLag(4);
+        var settings = Stream.of("cleanup.policy=compact", "max.compaction.lag.ms=1000", "delete.retention.ms=1000")
+                .map(setting -> setting.split("=", 2))
+                .map(setting -> new IncrementalAlterConfigsRequest.Config(setting[0], (byte) 0, setting[1]))
+                .toList();
+        var topic = new IncrementalAlterConfigsRequest.Resource((byte) 2, "t", settings);
+        producer.ask(
+                1, new IncrementalAlterConfigsRequest(List.of(topic), false), 1, IncrementalAlterConfigsResponse.class);
+        cluster.run(10_000);
+        assertLag(2);
     }
 
     @Test
