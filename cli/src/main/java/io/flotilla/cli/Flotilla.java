@@ -301,6 +301,9 @@ public final class Flotilla implements Runnable, Environment {
             if (type == ProduceCommand.class) {
                 return type.cast(new ProduceCommand(in));
             }
+            if (type == ApplyCommand.class) {
+                return type.cast(new ApplyCommand(in));
+            }
             if (type == UserCommand.class) {
                 return type.cast(new UserCommand(in));
             }

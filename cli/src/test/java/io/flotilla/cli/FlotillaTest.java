@@ -36,8 +36,8 @@ class FlotillaTest extends CommandFixture {
             consume t --format a%                    | '%' at the end of the format
             cluster                                  | Say what to do: start, stop, status, pids, health, test, rebalance, replicate, restore or config.
             cluster test --minutes 0                 | --minutes must be above 0
-            cluster test --minutes ten               | 'ten' is not a number; write it in digits, such as 3 or 0.5
-            cluster test --minutes 1d                | '1d' is not a number
+            cluster test --minutes ten               | 'ten' is not a number of minutes, or a duration
+            cluster test --minutes 1f                | '1f' is not a number
             cluster status --dir . -b 127.0.0.1:1    | --dir goes with none of
             cluster test -c retention.ms=1           | the final read needs every record
             cluster start --brokers 8                | --brokers must be 1 to 7, but was 8

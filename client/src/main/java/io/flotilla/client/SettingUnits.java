@@ -2,11 +2,15 @@ package io.flotilla.client;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,8 +22,19 @@ public final class SettingUnits {
     private static final String DURATION_HELP = "ms, s, m, h, d or w, as in 7d or 1h30m";
     private static final String SIZE_HELP = "B, KiB, MiB, GiB, TiB (powers of 1024) or kB, MB, GB, TB (powers of 1000)";
 
+    private static final String BY_DURATION = "by_duration:";
+
     private static final Map<String, Long> MILLIS = Map.of(
-            "ms", 1L, "s", 1_000L, "m", 60_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L, "w", 604_800_000L);
+                    "ms", 1L,
+                    "s sec secs second seconds", 1_000L,
+                    "m min mins minute minutes", 60_000L,
+                    "h hour hours", 3_600_000L,
+                    "d day days", 86_400_000L,
+                    "w week weeks", 604_800_000L)
+            .entrySet()
+            .stream()
+            .flatMap(unit -> Stream.of(unit.getKey().split(" ")).map(word -> Map.entry(word, unit.getValue())))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     private static final Map<String, Long> MILLIS_BY_SUFFIX =
             Map.of("ms", 1L, "seconds", 1_000L, "minutes", 60_000L, "hours", 3_600_000L);
     private static final Map<String, Long> BYTES = Map.of(
@@ -40,6 +55,17 @@ public final class SettingUnits {
 
     private SettingUnits() {}
 
+    /** Reads a duration with units, such as {@code 1h30m}. Empty for any other text, a plain number included. */
+    public static Optional<Duration> duration(String text) {
+        try {
+            return PARTS.matcher(text.strip()).matches()
+                    ? Optional.of(Duration.ofMillis(Long.parseLong(plain("ms", text))))
+                    : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Applies {@link #plain(String, String)} to each entry, and keeps their order. */
     public static Map<String, String> plain(Map<String, String> settings) {
         Map<String, String> converted = new LinkedHashMap<>();
@@ -54,6 +80,11 @@ public final class SettingUnits {
      * @throws IllegalArgumentException if the unit does not fit, or the result is fractional or too large; the message names the setting
      */
     public static String plain(String name, String value) {
+        if (name.endsWith("auto.offset.reset") && value.startsWith(BY_DURATION)) {
+            return duration(value.substring(BY_DURATION.length()))
+                    .map(age -> BY_DURATION + age)
+                    .orElse(value);
+        }
         if (!PARTS.matcher(value.strip()).matches()) {
             return value;
         }

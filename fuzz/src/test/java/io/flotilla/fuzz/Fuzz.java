@@ -28,6 +28,8 @@ public final class Fuzz {
             Map.entry("client-files", "io.flotilla.cli.oauth.ClientFileFuzzer"),
             Map.entry("dead-letters", "io.flotilla.client.queues.DeadLetterFuzzer"),
             Map.entry("searches", "io.flotilla.fuzz.SearchFuzzer"),
+            Map.entry("times", "io.flotilla.fuzz.TimeFuzzer"),
+            Map.entry("definitions", "io.flotilla.cli.apply.DefinitionsFuzzer"),
             Map.entry("user-dumps", "io.flotilla.fuzz.UserDumpFuzzer"),
             Map.entry("batches", "io.flotilla.fuzz.BatchFuzzer"),
             Map.entry("protobuf-schemas", "io.flotilla.fuzz.ProtobufSchemaFuzzer"),

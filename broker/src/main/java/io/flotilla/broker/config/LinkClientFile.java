@@ -10,6 +10,7 @@ import io.flotilla.broker.config.properties.LinkOAuthProperties;
 import io.flotilla.broker.config.properties.MirrorLinkProperties;
 import io.flotilla.broker.config.read.ConfigDraft;
 import io.flotilla.broker.config.read.IgnoredSettings;
+import io.flotilla.broker.config.read.LibrdkafkaNames;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.PropertyFile;
 import io.flotilla.broker.config.read.PropertyFile.Entry;
@@ -19,6 +20,8 @@ import io.flotilla.wire.sasl.KerberosLogin;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -42,7 +45,23 @@ final class LinkClientFile {
         this.draft = draft;
         this.prefix = prefix;
         this.file = file;
-        this.entries = PropertyFile.readClient(file);
+        this.entries = translated(PropertyFile.readClient(file));
+    }
+
+    /** The link's own properties take part, because they win over the file's in either spelling. */
+    private Map<String, Entry> translated(Map<String, Entry> inFile) {
+        Map<String, Entry> own = new HashMap<>();
+        draft.entries.forEach((name, entry) -> {
+            if (name.startsWith(prefix)) {
+                own.put(name.substring(prefix.length()), entry);
+            }
+        });
+        Map<String, Entry> all = new LinkedHashMap<>(inFile);
+        all.putAll(own);
+        // A contradiction must not stop a broker: the Java name counts, and the other is reported as ignored.
+        Map<String, Entry> translated = LibrdkafkaNames.translate(all, problem -> {});
+        translated.keySet().removeIf(name -> own.containsKey(name) && !inFile.containsKey(name));
+        return translated;
     }
 
     /** Adds the entries of each link's file that the draft lacks. */
@@ -75,9 +94,12 @@ final class LinkClientFile {
         }
         entries.forEach((name, entry) -> {
             String value = entry.value().strip();
-            if (!isUsed(name)) {
+            // A link reads no folder of authorities, which is mostly the system's; it then trusts the JDK's.
+            if (!isUsed(name) || (entry.name().equals(LibrdkafkaNames.CA) && PropertyFile.isFolder(value))) {
                 if (PRINTABLE_NAME.matcher(name).matches() && !value.isEmpty()) {
-                    ignored.add(name, "in " + prefix + CLIENT_CONFIG.name());
+                    ignored.add(
+                            entry.name().startsWith(prefix) ? name : entry.name(),
+                            "in " + prefix + CLIENT_CONFIG.name());
                 }
             } else if (!value.isEmpty() || name.equals(TlsProperties.VERIFY_HOST_NAMES.name())) {
                 String located = name.endsWith(".location") ? PropertyFile.locate(file, value) : value;

@@ -112,6 +112,33 @@ class MirrorLinkPropertiesTest {
     }
 
     @Test
+    void aLibrdkafkaFileSuppliesWhatTheLinkLacks(@TempDir Path dir) throws IOException {
+        Path authority = Files.createFile(dir.resolve("ca.pem"));
+        Path file = Files.writeString(dir.resolve("kcat.conf"), """
+                sasl.mechanisms=PLAIN
+                sasl.username=ann
+                sasl.password=s3cret
+                ssl.ca.location=ca.pem
+                enable.ssl.certificate.verification=false
+                """);
+        Map<String, String> own =
+                new TreeMap<>(Map.of(LINK + "client.config", file.toString(), LINK + "security.protocol", "sasl_ssl"));
+
+        ListenerSettings link = with(own).mirrorLink("old");
+        assertThat(link.get(MirrorLinkProperties.JAAS_CONFIG).revealOptions()).containsEntry("password", "s3cret");
+        assertThat(link.get(TlsProperties.TRUSTSTORE_LOCATION)).isEqualTo(authority.toString());
+        assertThat(link.get(TlsProperties.VERIFY_HOST_NAMES)).isTrue();
+        assertThat(with(own).warning().orElseThrow())
+                .contains("enable.ssl.certificate.verification")
+                .doesNotContain("s3cret");
+
+        own.put(LINK + "ssl.truststore.certificates", "PEM text");
+        assertThat(with(own).mirrorLink("old").get(TlsProperties.TRUSTSTORE_LOCATION))
+                .isNull();
+        assertThat(with(own).warning().orElseThrow()).contains("ssl.ca.location");
+    }
+
+    @Test
     void noRequestCanNameAClientFileAndItsMistakesNameTheirLine(@TempDir Path dir) throws IOException {
         Path file = dir.resolve("old.properties");
         Map<String, String> link = Map.of(LINK + "client.config", file.toString());

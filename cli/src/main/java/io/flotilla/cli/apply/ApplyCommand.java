@@ -9,6 +9,7 @@ import io.flotilla.cli.output.Json;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,14 +39,20 @@ import picocli.CommandLine.Spec;
 public final class ApplyCommand implements Callable<Integer> {
     private static final int DIFFERS = 3;
 
+    private final InputStream in;
+
     @Spec
     private CommandSpec spec;
 
     @Mixin
     private BootstrapOption cluster;
 
-    @Parameters(paramLabel = "FILE", description = "YAML or JSON, as `flotilla export` writes it.")
-    private Path file;
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "1..*",
+            description =
+                    "YAML or JSON, as `flotilla export` writes it; a folder of such files; or - for standard input.")
+    private List<Path> files;
 
     @Option(names = "--yes", description = "Make the changes; without it, they are only shown.")
     private boolean yes;
@@ -75,13 +82,17 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--json", description = Json.HELP)
     private boolean json;
 
+    public ApplyCommand(InputStream in) {
+        this.in = in;
+    }
+
     @Override
     public Integer call() throws IOException {
         Usage usage = new Usage(spec);
         usage.requireAtMostOne("--yes", "--check");
         usage.require(scope.isEmpty() || !pruned.isEmpty(), "--scope limits --prune, which is missing");
         usage.require(!scope.contains(""), "--scope must not be empty");
-        Definitions definitions = DefinitionsReader.read(file);
+        Definitions definitions = DefinitionsReader.read(files, in);
         try (KafkaClient client = cluster.connect()) {
             Plan plan = new Planner(client, definitions, Set.copyOf(pruned), new Scope(scope)).plan(allowsLockout);
             usage.warnOfIgnored(

@@ -11,10 +11,13 @@ import io.flotilla.cli.options.CommandException;
 import io.flotilla.client.SettingUnits;
 import io.flotilla.wire.message.AlterClientQuotasRequest.Entity;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +29,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a file, and checks all that needs no cluster. The first mistake is a {@link CommandException} with its line. */
+/** Reads files, and checks all that needs no cluster. The first mistake is a {@link CommandException} with its line. */
 final class DefinitionsReader {
     private static final int MAX_ENTRIES = 200_000;
     /** Of settings, operations and prefixes. It also bounds what aliases can multiply. */
@@ -50,7 +53,6 @@ final class DefinitionsReader {
                     QuotaTarget.TYPES.stream().flatMap(type -> Stream.of(type, "default-" + type)), QUOTAS.stream())
             .toList();
 
-    private final List<String> scope = new ArrayList<>();
     private final Set<Kind> incomplete = EnumSet.noneOf(Kind.class);
     private final SortedMap<String, Definitions.Topic> topics = new TreeMap<>();
     private final SortedSet<Acl> acls = new TreeSet<>();
@@ -58,19 +60,31 @@ final class DefinitionsReader {
     private final SortedMap<String, SortedMap<String, String>> groups = new TreeMap<>();
     private @Nullable List<TopicRule> topicRules;
 
+    /** Of the documents that name one. */
+    private final Set<Scope> scopes = new LinkedHashSet<>();
+
+    /** The definition of each topic and group, and of the rules, by its description. */
+    private final Map<String, YamlValue> defined = new HashMap<>();
+
+    private final Map<QuotaTarget, YamlValue> quotaEntries = new TreeMap<>();
+
+    private int documents;
+
     private DefinitionsReader() {}
 
-    static Definitions read(Path file) throws IOException {
+    /** Reads files and folders, and standard input for {@code -}. Together they speak for the scopes that any of them names. */
+    static Definitions read(List<Path> arguments, InputStream standardInput) throws IOException {
         DefinitionsReader reader = new DefinitionsReader();
-        YamlValue.read(file)
-                .fields(List.of("topics", "acls", "quotas", "groups", TopicRulesSection.KEY, "scope", "incomplete"))
-                .forEach(reader::section);
-        if (reader.topicRules != null && !reader.scope.isEmpty()) {
-            throw new CommandException(
-                    file + ": topic-rules replace the whole cluster's rules; move them to a file without a scope");
+        for (Path file : Source.files(arguments)) {
+            YamlValue.documents(Source.read(file, standardInput)).forEach(reader::document);
         }
+        List<Scope> named = List.copyOf(reader.scopes);
         return new Definitions(
-                new Scope(reader.scope),
+                new Scope(named.stream()
+                        .flatMap(scope -> scope.prefixes().stream())
+                        .distinct()
+                        .toList()),
+                reader.documents > 1 ? named : List.of(),
                 reader.incomplete,
                 reader.topics,
                 reader.acls,
@@ -79,23 +93,46 @@ final class DefinitionsReader {
                 reader.topicRules);
     }
 
+    private void document(YamlValue document) {
+        Map<String, YamlValue> sections = document.sections(
+                List.of("topics", "acls", "quotas", "groups", TopicRulesSection.KEY, "scope", "incomplete"));
+        sections.forEach(this::section);
+        documents += sections.isEmpty() ? 0 : 1;
+        YamlValue rules = sections.get(TopicRulesSection.KEY);
+        if (rules != null && sections.containsKey("scope")) {
+            throw rules.error("topic-rules replace the whole cluster's rules; move them to a file without a scope");
+        }
+    }
+
+    private void define(String resource, YamlValue value) {
+        YamlValue first = defined.put(resource, value);
+        if (first != null) {
+            throw value.duplicate(resource, first);
+        }
+    }
+
     private void section(String name, YamlValue value) {
         switch (name) {
             case "topics" -> value.entries(MAX_ENTRIES).forEach(this::topic);
             case "acls" -> value.items(MAX_ENTRIES).forEach(this::acl);
             case "quotas" -> value.items(MAX_ENTRIES).forEach(this::quota);
             case "groups" -> value.entries(MAX_ENTRIES).forEach(this::group);
-            case TopicRulesSection.KEY -> topicRules = TopicRulesSection.read(value);
+            case TopicRulesSection.KEY -> {
+                define(name, value);
+                topicRules = TopicRulesSection.read(value);
+            }
             case "scope" -> scope(value);
             default -> value.items(MAX_DETAILS).forEach(this::incomplete);
         }
     }
 
     private void scope(YamlValue value) {
-        value.items(MAX_DETAILS).forEach(prefix -> scope.add(prefix.text()));
+        List<String> scope =
+                value.items(MAX_DETAILS).stream().map(YamlValue::text).toList();
         if (scope.isEmpty() || scope.contains("")) {
             throw value.error("an empty scope would cover everything; name a prefix, or remove the key");
         }
+        scopes.add(new Scope(scope));
     }
 
     private void incomplete(YamlValue kind) {
@@ -112,7 +149,7 @@ final class DefinitionsReader {
             throw value.error(problem);
         }
         Map<String, YamlValue> fields = value.fields(List.of("partitions", "replication-factor", "settings"));
-
+        define("topic " + name, value);
         topics.put(
                 name,
                 new Definitions.Topic(
@@ -125,6 +162,7 @@ final class DefinitionsReader {
         if (id.isEmpty()) {
             throw value.error("a group's id must not be empty");
         }
+        define("group " + id, value);
         groups.put(id, settings(value.fields(List.of("settings"))));
     }
 
@@ -237,9 +275,11 @@ final class DefinitionsReader {
             throw entry.error("a quota needs a user, client-id or ip, and a limit such as producer_byte_rate");
         }
         QuotaTarget target = new QuotaTarget(parts);
-        if (quotas.put(target, limits) != null) {
-            throw entry.error("duplicate quotas of " + target + "; merge the two entries");
+        YamlValue first = quotaEntries.put(target, entry);
+        if (first != null) {
+            throw entry.duplicate("quotas of " + target, first);
         }
+        quotas.put(target, limits);
     }
 
     private static double limit(String name, YamlValue value) {

@@ -44,6 +44,7 @@ public final class ExportCommand implements Runnable {
         List<TopicRule> rules = new ArrayList<>();
         Definitions file = new Definitions(
                 new Scope(prefixes),
+                List.of(),
                 EnumSet.noneOf(Kind.class),
                 new TreeMap<>(),
                 new TreeSet<>(),

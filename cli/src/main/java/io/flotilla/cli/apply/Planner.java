@@ -1,8 +1,11 @@
 package io.flotilla.cli.apply;
 
 import io.flotilla.client.connection.KafkaClient;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Compares a file with a cluster. It changes nothing. */
 final class Planner {
@@ -54,22 +57,19 @@ final class Planner {
         if (!prunes(kind) || !isCovered.test(scope) || !isCovered.test(file.scope())) {
             return false;
         }
-        boolean empty =
-                switch (kind) {
-                    case TOPICS, SETTINGS -> file.topics().isEmpty();
-                    case GROUPS -> file.groups().isEmpty();
-                    case ACLS -> file.acls().isEmpty();
-                    case QUOTAS -> file.quotas().isEmpty();
-                };
+        // One team's entries are no ground for deleting all of another's.
+        Optional<Scope> empty = Stream.concat(
+                        Stream.of(new Scope(List.of())), file.parts().stream().filter(isCovered))
+                .filter(part -> !file.hasAny(kind, part))
+                .findFirst();
         if (file.incomplete().contains(kind)) {
             plan.problems.add("--prune %s: the file's %s are marked incomplete; export it as a user who may see all"
                     .formatted(kind, kind));
             return false;
         }
-        if (empty) {
-            plan.problems.add(
-                    "--prune %s: the file has no %s, so all would be deleted; add those to keep".formatted(kind, kind));
-        }
-        return !empty;
+        empty.ifPresent(
+                part -> plan.problems.add("--prune %s: the file has no %s%s, so all would be deleted; add those to keep"
+                        .formatted(kind, kind, part.prefixes().isEmpty() ? "" : " in the scope " + part.prefixes())));
+        return empty.isEmpty();
     }
 }

@@ -3,16 +3,13 @@ package io.flotilla.cli.apply;
 import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Escapes;
-import io.flotilla.client.Amounts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,36 +40,44 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * Every method throws {@link CommandException}, with the file and the line, if the value has another shape.
  */
 final class YamlValue {
-    private static final int MAX_BYTES = 16 << 20;
+    private static final String MERGE = "<<";
+    private static final int MAX_MERGES = 32;
     private static final int MAX_DEPTH = 16;
     private static final int MAX_ALIASES = 100_000;
     private static final Pattern PASTED = Pattern.compile("^[\\u2018\\u201c\\u201e]|[\\u00a0\\u200b\\ufeff]");
 
-    private final Path file;
+    private final String file;
     private final Node node;
 
-    private YamlValue(Path file, Node node) {
+    /** Where the value is named: its key, or else the value itself. The node of an alias lies at its anchor. */
+    private final Node label;
+
+    private YamlValue(String file, Node node, Node label) {
         this.file = file;
         this.node = node;
+        this.label = label;
     }
 
-    /** Reads a file in UTF-8, or in UTF-16 with a byte order mark. */
-    static YamlValue read(Path file) throws IOException {
-        String text = decode(file);
+    /** Returns the documents of a source: at least one. */
+    static List<YamlValue> documents(Source source) {
+        String file = source.name();
+        String text = source.text();
         // JSON may be indented with tabs, and has none inside strings.
         text = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
         LoadSettings settings = LoadSettings.builder()
-                .setCodePointLimit(MAX_BYTES)
+                .setCodePointLimit(Source.MAX_BYTES)
                 .setMaxAliasesForCollections(MAX_ALIASES)
                 .build();
         try {
             checkEvents(file, new Parse(settings).parseString(text));
-            return new YamlValue(
-                    file,
-                    new Compose(settings)
-                            .composeString(text)
-                            .orElseThrow(() -> new CommandException(
-                                    file + " is empty; `flotilla export` writes a file to start from")));
+            List<YamlValue> documents = new ArrayList<>();
+            new Compose(settings)
+                    .composeAllFromString(text)
+                    .forEach(root -> documents.add(new YamlValue(file, root, root)));
+            if (documents.isEmpty()) {
+                throw new CommandException(file + " is empty; `flotilla export` writes a file to start from");
+            }
+            return documents;
         } catch (MarkedYamlEngineException e) {
             String context = e.getContext() == null || e.getContext().isEmpty() ? "" : e.getContext() + ": ";
             throw error(file, e.getProblemMark(), "invalid YAML: " + context + e.getProblem());
@@ -81,16 +86,8 @@ final class YamlValue {
         }
     }
 
-    private static String decode(Path file) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MAX_BYTES + 1);
-        } catch (NoSuchFileException e) {
-            throw new CommandException(file + " does not exist; `flotilla export` writes a file to start from");
-        }
-        if (bytes.length > MAX_BYTES) {
-            throw new CommandException(file + " is larger than " + Amounts.bytes(MAX_BYTES) + "; split it by scope");
-        }
+    /** Decodes UTF-8, or UTF-16 with a byte order mark. */
+    static String decode(String file, byte[] bytes) throws IOException {
         StringWriter text = new StringWriter();
         try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
             reader.transferTo(text);
@@ -101,7 +98,7 @@ final class YamlValue {
     }
 
     /** The composer recurses, so the depth is checked before it runs. */
-    private static void checkEvents(Path file, Iterable<Event> events) {
+    private static void checkEvents(String file, Iterable<Event> events) {
         int depth = 0;
         for (Event event : events) {
             Optional<String> tag = Optional.empty();
@@ -126,9 +123,21 @@ final class YamlValue {
         return error(file, node.getStartMark(), problem);
     }
 
-    private static CommandException error(Path file, Optional<Mark> mark, String problem) {
-        return new CommandException(
-                file + mark.map(at -> ":" + (at.getLine() + 1)).orElse("") + ": " + Escapes.line(problem));
+    /** Returns the error for something that this value and an earlier one both define. */
+    CommandException duplicate(String what, YamlValue first) {
+        return error(
+                file,
+                label.getStartMark(),
+                "duplicate " + what + ", also at " + place(first.file, first.label.getStartMark())
+                        + "; merge the two entries");
+    }
+
+    private static CommandException error(String file, Optional<Mark> mark, String problem) {
+        return new CommandException(place(file, mark) + ": " + Escapes.line(problem));
+    }
+
+    private static String place(String file, Optional<Mark> mark) {
+        return file + mark.map(at -> ":" + (at.getLine() + 1)).orElse("");
     }
 
     boolean isBlank() {
@@ -160,7 +169,9 @@ final class YamlValue {
             return isBlank() ? List.of() : List.of(this);
         }
         requireAtMost(max, list.getValue());
-        return list.getValue().stream().map(item -> new YamlValue(file, item)).toList();
+        return list.getValue().stream()
+                .map(item -> new YamlValue(file, item, item))
+                .toList();
     }
 
     /** A single value, or a list's items joined by commas. */
@@ -180,6 +191,17 @@ final class YamlValue {
         return entries(Integer.MAX_VALUE, key -> key.requireOneOf("key", key.text(), known));
     }
 
+    /** Like {@link #fields}, but leaves out keys that start with {@code x-}, which only hold anchors. */
+    Map<String, YamlValue> sections(List<String> known) {
+        Map<String, YamlValue> sections = entries(Integer.MAX_VALUE, key -> {
+            if (!key.text().startsWith("x-")) {
+                key.requireOneOf("key", key.text(), known);
+            }
+        });
+        sections.keySet().retainAll(known);
+        return sections;
+    }
+
     void requireOneOf(String what, String word, List<String> known) {
         if (!known.contains(word)) {
             String nearest = NearestName.of(word.toLowerCase(Locale.ROOT), known);
@@ -191,7 +213,26 @@ final class YamlValue {
         }
     }
 
+    /** A mapping's own entries win over merged ones, and an earlier merged mapping wins over a later one. */
     private Map<String, YamlValue> entries(int max, Consumer<YamlValue> keyCheck) {
+        Map<String, YamlValue> entries = new LinkedHashMap<>();
+        List<YamlValue> pending = new ArrayList<>(List.of(this));
+        for (int merged = 0; !pending.isEmpty(); merged++) {
+            if (merged > MAX_MERGES) {
+                throw error("this merges itself, or more than " + MAX_MERGES + " mappings");
+            }
+            Map<String, YamlValue> own = pending.remove(0).ownEntries(max, keyCheck);
+            YamlValue merge = own.remove(MERGE);
+            if (merge != null) {
+                pending.addAll(0, merge.node instanceof MappingNode ? List.of(merge) : merge.items(MAX_MERGES));
+            }
+            own.forEach(entries::putIfAbsent);
+            requireAtMost(max, entries.keySet());
+        }
+        return entries;
+    }
+
+    private Map<String, YamlValue> ownEntries(int max, Consumer<YamlValue> keyCheck) {
         Map<String, YamlValue> entries = new LinkedHashMap<>();
         if (isBlank()) {
             return entries;
@@ -201,19 +242,19 @@ final class YamlValue {
         }
         requireAtMost(max, mapping.getValue());
         for (NodeTuple entry : mapping.getValue()) {
-            YamlValue key = new YamlValue(file, entry.getKeyNode());
-            if (key.text().equals("<<")) {
-                throw key.error("merge keys are not supported; an alias can stand for a whole value");
+            YamlValue key = new YamlValue(file, entry.getKeyNode(), entry.getKeyNode());
+            if (!key.text().equals(MERGE)) {
+                keyCheck.accept(key);
             }
-            keyCheck.accept(key);
-            if (entries.put(key.text(), new YamlValue(file, entry.getValueNode())) != null) {
-                throw key.error("duplicate key '" + key.text() + "'; merge the two entries");
+            YamlValue first = entries.put(key.text(), new YamlValue(file, entry.getValueNode(), key.node));
+            if (first != null) {
+                throw key.duplicate("key '" + key.text() + "'", first);
             }
         }
         return entries;
     }
 
-    private void requireAtMost(int max, List<?> entries) {
+    private void requireAtMost(int max, Collection<?> entries) {
         if (entries.size() > max) {
             throw error("at most " + max + " entries are allowed here");
         }

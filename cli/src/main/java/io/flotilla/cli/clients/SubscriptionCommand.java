@@ -2,6 +2,7 @@ package io.flotilla.cli.clients;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.DurationArgument;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Table;
 import io.flotilla.client.clients.Subscriptions;
@@ -50,6 +51,7 @@ final class SubscriptionCommand implements Runnable {
                     List<String> metrics,
             @Option(
                             names = "--interval-ms",
+                            converter = DurationArgument.Millis.class,
                             paramLabel = "MS",
                             defaultValue = "60000",
                             description = "The time between two pushes. Default: ${DEFAULT-VALUE}.")

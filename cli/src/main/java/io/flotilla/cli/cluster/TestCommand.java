@@ -2,6 +2,7 @@ package io.flotilla.cli.cluster;
 
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.ConnectionOptions;
+import io.flotilla.cli.options.DurationArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.ProgressLine;
@@ -56,7 +57,11 @@ final class TestCommand implements Callable<Integer> {
     @Mixin
     private ConnectionOptions cluster;
 
-    @Option(names = "--minutes", paramLabel = "N", description = "How long to write, such as 0.5 or 60 (default: 5).")
+    @Option(
+            names = "--minutes",
+            converter = DurationArgument.Minutes.class,
+            paramLabel = "N",
+            description = "How long to write, such as 0.5 or 60 (default: 5).")
     private double minutes = 5;
 
     @Option(
@@ -92,12 +97,14 @@ final class TestCommand implements Callable<Integer> {
 
     @Option(
             names = "--outage-ms",
+            converter = DurationArgument.Millis.class,
             paramLabel = "N",
             description = "A producer that waits this long has an outage (default: ${DEFAULT-VALUE}).")
     private int outageMs = 500;
 
     @Option(
             names = "--wait-seconds",
+            converter = DurationArgument.Seconds.class,
             paramLabel = "N",
             description =
                     "How long to wait without progress, at the start and for the final read (default: ${DEFAULT-VALUE}).")

@@ -78,13 +78,7 @@ final class GroupDeleteCommand implements Runnable {
 
     private Duration parseIdle(String text) {
         String help = "--idle needs a duration with its unit, such as 30m, 12h or 3d, but was '" + text + "'";
-        try {
-            String millis = SettingUnits.plain("idle.ms", text);
-            new Usage(spec).require(!millis.equals(text), help);
-            return Duration.ofMillis(Long.parseLong(millis));
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), help);
-        }
+        return SettingUnits.duration(text).orElseThrow(() -> new ParameterException(spec.commandLine(), help));
     }
 
     private void deleteMatches(Groups groups, List<Pattern> patterns, @Nullable Duration minIdle) {

@@ -1,5 +1,6 @@
 package io.flotilla.cli.group;
 
+import io.flotilla.cli.options.DurationArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.groups.GroupPause;
 import java.time.Duration;
@@ -13,6 +14,7 @@ final class PauseWaitOption {
     /** Longer than the default of max.poll.interval.ms, after which a stuck member loses its partitions. */
     @Option(
             names = "--wait",
+            converter = DurationArgument.Seconds.class,
             paramLabel = "SECONDS",
             description = "How long to wait for the members to stop reading (default: 360).")
     private int seconds = 360;

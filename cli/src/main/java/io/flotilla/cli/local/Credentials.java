@@ -1,5 +1,6 @@
 package io.flotilla.cli.local;
 
+import io.flotilla.broker.config.read.JaasEntry;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -30,11 +31,7 @@ public final class Credentials {
         properties.put(
                 "sasl.jaas.config",
                 "org.apache.kafka.common.security.scram.ScramLoginModule required username=%s password=%s;"
-                        .formatted(quoted(user), quoted(password)));
+                        .formatted(JaasEntry.quoted(user), JaasEntry.quoted(password)));
         return properties;
-    }
-
-    private static String quoted(String text) {
-        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 }

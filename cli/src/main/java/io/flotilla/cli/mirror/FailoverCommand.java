@@ -1,6 +1,7 @@
 package io.flotilla.cli.mirror;
 
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.DurationArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
@@ -44,6 +45,7 @@ final class FailoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--timeout-ms",
+            converter = DurationArgument.Millis.class,
             paramLabel = "MS",
             description = "How long to wait for the partitions' leaders (default: 60000).")
     private int timeoutMs = 60_000;

@@ -2,6 +2,7 @@ package io.flotilla.cli.mirror;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.DurationArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.client.Amounts;
@@ -68,7 +69,11 @@ final class PromoteCommand implements Callable<Integer> {
     @Option(names = "--no-wait", description = "Arm the promotion, and return.")
     private boolean noWait;
 
-    @Option(names = "--timeout-ms", paramLabel = "MS", description = "How long to wait (default: 600000).")
+    @Option(
+            names = "--timeout-ms",
+            converter = DurationArgument.Millis.class,
+            paramLabel = "MS",
+            description = "How long to wait (default: 600000).")
     private int timeoutMs = 600_000;
 
     @Override

@@ -36,7 +36,7 @@ final class SourceOption {
     @Option(
             names = "--source-config",
             paramLabel = "FILE",
-            description = "A Java client's properties, for TLS and SASL at the source.")
+            description = "A Java or librdkafka client's properties, for TLS and SASL at the source.")
     private @Nullable Path config;
 
     @Option(names = "--topics", paramLabel = "REGEX", description = "Only topics whose whole name matches.")

@@ -3,6 +3,7 @@ package io.flotilla.cli.options;
 import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.config.read.JaasEntry;
 import io.flotilla.broker.config.read.JaasFile;
+import io.flotilla.broker.config.read.LibrdkafkaNames;
 import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.config.read.PropertyFile;
 import io.flotilla.broker.config.read.Secret;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Java client's properties file, of which the commands use the address and the security settings. Every problem is a {@link ConfigException}
+ * A Java or librdkafka client's properties file, of which the commands use the address and the security settings. Every problem is a {@link ConfigException}
  * that names the file and quotes no secret.
  */
 @NullMarked
@@ -59,6 +60,9 @@ public final class CommandConfig {
 
     private final Map<String, String> properties = new TreeMap<>();
 
+    /** For messages: the names in the file of the properties that were translated. */
+    private final Map<String, String> writtenNames = new TreeMap<>();
+
     /** Kept, so that all clients of a command share one token. */
     private volatile @Nullable RenewingToken tokens;
 
@@ -70,17 +74,29 @@ public final class CommandConfig {
     CommandConfig(Path file, @Nullable String profile) {
         this.file = file;
         this.profile = profile;
+        LibrdkafkaNames.translate(entries(file), what -> {
+                    throw problem(what);
+                })
+                .forEach((name, entry) -> {
+                    properties.put(name, entry.value().strip());
+                    if (!name.equals(entry.name())) {
+                        writtenNames.put(name, entry.name());
+                    }
+                });
+    }
+
+    /** Returns a file's entries under the names that it uses. */
+    public static Map<String, PropertyFile.Entry> entries(Path file) {
         try {
-            PropertyFile.readClient(file)
-                    .forEach((name, entry) -> properties.put(name, entry.value().strip()));
+            return PropertyFile.readClient(file);
         } catch (IOException e) {
-            throw problem("does not exist or is not readable");
+            throw new ConfigException(List.of(file + ": does not exist or is not readable"));
         } catch (IllegalArgumentException e) {
-            throw problem("is not a properties file: " + e.getMessage());
+            throw new ConfigException(List.of(file + ": is not a properties file: " + e.getMessage()));
         }
     }
 
-    /** All properties, secrets included. */
+    /** All properties by the Java client's names, secrets included. */
     public Map<String, String> properties() {
         return Collections.unmodifiableMap(properties);
     }
@@ -101,6 +117,8 @@ public final class CommandConfig {
         known.addAll(List.of(Registries.SOURCE, Registries.USER_INFO, Registries.TOKEN));
         List.copyOf(known).forEach(name -> known.add(Registries.PREFIX + name));
         known.addAll(LOGIN_PROPERTIES);
+        known.addAll(LibrdkafkaNames.names());
+        known.add(ClientKeys.VERIFY);
         known.addAll(OAuthProperties.NAMES);
         known.addAll(List.of(BOOTSTRAP, PROTOCOL, REGISTRY, SERVICE));
         List<String> hints = new ArrayList<>();
@@ -229,6 +247,9 @@ public final class CommandConfig {
             throw problem("sasl.mechanism is '" + mechanism() + "'; this command supports PLAIN, SCRAM-SHA-256,"
                     + " SCRAM-SHA-512, OAUTHBEARER and GSSAPI");
         }
+        if (property(JAAS).isEmpty()) {
+            throw problem(mechanism() + " needs " + JAAS + ", or sasl.username and sasl.password");
+        }
         Map<String, Secret> options = jaasEntry().options();
         Secret user = options.get("username");
         Secret password = options.get("password");
@@ -298,6 +319,10 @@ public final class CommandConfig {
     }
 
     private ConfigException problem(String what) {
-        return new ConfigException(List.of(file + ": " + what));
+        String message = what;
+        for (Map.Entry<String, String> name : writtenNames.entrySet()) {
+            message = message.replace(name.getKey(), name.getValue());
+        }
+        return new ConfigException(List.of(file + ": " + message));
     }
 }

@@ -47,7 +47,7 @@ public sealed class ConnectionOptions permits BootstrapOption {
             names = "--command-config",
             paramLabel = "FILE",
             description = {
-                "A Java client's properties, for TLS and SASL.",
+                "A Java or librdkafka client's properties, for TLS and SASL.",
                 "(default: the environment's FLOTILLA_COMMAND_CONFIG)"
             })
     private @Nullable String commandConfig;

@@ -39,7 +39,7 @@ public final class ProfileCommand implements Runnable {
 
     /** The properties whose values are known to be no secret. */
     private static final Pattern PUBLIC = Pattern.compile(
-            "bootstrap\\.servers|security\\.protocol|sasl\\.mechanism"
+            "bootstrap\\.servers|security\\.protocol|sasl\\.mechanism|enable\\.ssl\\.certificate\\.verification"
                     + "|sasl\\.kerberos\\.service\\.name|schema\\.registry\\.url|.*\\.(location|type|algorithm|credentials\\.source)");
 
     @Spec

@@ -1,5 +1,7 @@
 package io.flotilla.cli.profile;
 
+import io.flotilla.broker.config.read.LibrdkafkaNames;
+import io.flotilla.broker.config.read.PropertyFile.Entry;
 import io.flotilla.cli.oauth.OAuthProperties;
 import io.flotilla.cli.options.CommandConfig;
 import io.flotilla.cli.options.CommandException;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,7 +45,10 @@ final class ProfileCreateCommand implements Callable<Integer> {
             description = "The cluster's brokers (default: bootstrap.servers of --command-config).")
     private @Nullable String bootstrap;
 
-    @Option(names = "--command-config", paramLabel = "FILE", description = "Copy a Java client's properties.")
+    @Option(
+            names = "--command-config",
+            paramLabel = "FILE",
+            description = "Copy a Java or librdkafka client's properties.")
     private @Nullable Path commandConfig;
 
     @Option(
@@ -88,20 +94,26 @@ final class ProfileCreateCommand implements Callable<Integer> {
         Usage usage = new Usage(spec);
         usage.requireAtMostOne("--dir", "--bootstrap");
         usage.requireAtMostOne("--dir", "--command-config");
-        Map<String, String> properties = new TreeMap<>();
+        Map<String, Entry> entries = new TreeMap<>();
+        BiConsumer<String, String> set = (key, value) -> entries.put(key, Entry.literal(key, value, "--set"));
         if (commandConfig != null) {
-            properties.putAll(new CommandConfig(commandConfig).properties());
+            entries.putAll(CommandConfig.entries(commandConfig));
         }
         if (dir != null) {
             Target local = Target.local(dir);
-            properties.putAll(local.config() == null ? Map.of() : local.config().properties());
-            properties.put(CommandConfig.BOOTSTRAP, local.bootstrap());
+            if (local.config() != null) {
+                local.config().properties().forEach(set);
+            }
+            set.accept(CommandConfig.BOOTSTRAP, local.bootstrap());
         }
         for (String assignment : assignments) {
             String[] parts = assignment.split("=", 2);
             usage.require(parts.length == 2, "--set takes NAME=VALUE");
-            properties.put(parts[0].strip(), parts[1].strip());
+            set.accept(parts[0].strip(), parts[1]);
         }
+        Map<String, String> properties = new TreeMap<>();
+        LibrdkafkaNames.translate(entries, problem -> usage.require(false, problem))
+                .forEach((key, entry) -> properties.put(key, entry.value().strip()));
         if (bootstrap != null) {
             properties.put(CommandConfig.BOOTSTRAP, bootstrap);
         }

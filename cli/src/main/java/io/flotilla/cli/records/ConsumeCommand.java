@@ -2,6 +2,7 @@ package io.flotilla.cli.records;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.DurationArgument;
 import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.TopicSelection;
@@ -135,7 +136,11 @@ public final class ConsumeCommand implements Runnable {
     @Mixin
     private ScanOptions scanOptions;
 
-    @Option(names = "--timeout-ms", paramLabel = "MS", description = "End when no record came for so long.")
+    @Option(
+            names = "--timeout-ms",
+            converter = DurationArgument.LongMillis.class,
+            paramLabel = "MS",
+            description = "End when no record came for so long.")
     private Long timeoutMs;
 
     @Option(

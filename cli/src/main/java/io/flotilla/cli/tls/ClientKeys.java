@@ -11,6 +11,7 @@ import io.flotilla.broker.net.tls.StorePassword;
 import io.flotilla.broker.net.tls.TlsOffer;
 import io.flotilla.client.connection.ClientSecurity;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -48,6 +49,9 @@ public final class ClientKeys {
             .map(Property::name)
             .collect(Collectors.toUnmodifiableSet());
 
+    /** The switch of librdkafka that turns off all checks of a broker's certificate. It is none of the {@link #PROPERTIES}, which also serve other servers. */
+    public static final String VERIFY = "enable.ssl.certificate.verification";
+
     private final Map<String, String> properties;
     private final Consumer<String> warnings;
 
@@ -73,10 +77,11 @@ public final class ClientKeys {
 
     private ClientSecurity.Tls tls() throws IOException, GeneralSecurityException {
         OwnKeys keys = keys();
+        boolean verifies = verifies();
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(
                 keys == null ? null : keys.managers().getKeyManagers(),
-                KeyStores.trusting(authorities()).getTrustManagers(),
+                (verifies ? KeyStores.trusting(authorities()) : KeyStores.trustingAll()).getTrustManagers(),
                 null);
         List<String> suites = text(TlsProperties.CIPHER_SUITES) == null
                 ? List.of(context.getDefaultSSLParameters().getCipherSuites())
@@ -86,8 +91,21 @@ public final class ClientKeys {
         if (offer.keyProblem() != null) {
             warnings.accept("presenting no certificate: " + offer.keyProblem());
         }
-        boolean verifiesHostName = !"".equals(properties.get(TlsProperties.VERIFY_HOST_NAMES.name()));
+        boolean verifiesHostName = verifies && !"".equals(properties.get(TlsProperties.VERIFY_HOST_NAMES.name()));
         return new ClientSecurity.Tls(context, verifiesHostName, offer.versions(), offer.suites());
+    }
+
+    private boolean verifies() throws IOException {
+        String value = properties.getOrDefault(VERIFY, "");
+        if (value.matches("(?i)(true|t|1)?")) {
+            return true;
+        }
+        if (!value.matches("(?i)false|f|0")) {
+            throw new IOException(VERIFY + " must be true or false");
+        }
+        warnings.accept(VERIFY
+                + " is false, so anyone on the network can pose as a broker; remove it, and set ssl.ca.location");
+        return false;
     }
 
     private @Nullable List<X509Certificate> authorities() throws IOException {
@@ -158,9 +176,24 @@ public final class ClientKeys {
         String file = value(location);
         String name = file + " (" + location + ")";
         try {
-            return new KeySource(name, Files.readString(Path.of(file), ISO_8859_1));
+            return new KeySource(name, read(Path.of(file)));
         } catch (IOException | InvalidPathException e) {
             throw new IOException(name + " does not exist or is not readable", e);
         }
+    }
+
+    /** As for OpenSSL, a folder stands for the certificates in it. */
+    private static String read(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return Files.readString(path, ISO_8859_1);
+        }
+        StringBuilder text = new StringBuilder();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*.{pem,crt,[0-9]}")) {
+            for (Path file : files) {
+                text.append(Files.isReadable(file) ? Files.readString(file, ISO_8859_1) : "")
+                        .append('\n');
+            }
+        }
+        return text.toString();
     }
 }

@@ -107,6 +107,18 @@ class ApplyTest extends CommandFixture {
     }
 
     @Test
+    void oneDocumentsTopicsAreNoGroundForPruningAnothersWholeScope() {
+        expect(0, "admin", "topics: {a-1: {}, b-1: {}, b-2: {}, c-1: {}}", "--yes");
+        String first = "scope: a-\ntopics: {a-1: {}}\n---\nscope: b-\n";
+        expect(1, "admin", first, "--yes --prune topics");
+        assertThat(err()).contains("no topics in the scope [b-]", "Nothing was changed");
+
+        expect(0, "admin", first + "---\ntopics: {b-1: {}}", "--yes --prune topics");
+        assertThat(export("admin", "b-")).contains("b-1").doesNotContain("b-2");
+        assertThat(export("admin", "c-")).contains("c-1");
+    }
+
+    @Test
     void groupSettingsAreAppliedAfterTheirTopicsAndPrunedOnRequest() {
         String file = """
                 topics: {dlq.g: {settings: {errors.deadletterqueue.group.enable: true}}}

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +45,8 @@ class DefinitionsFileTest {
     Path dir;
 
     private Definitions read(byte[] bytes) throws IOException {
-        return DefinitionsReader.read(Files.write(dir.resolve("f.yaml"), bytes));
+        return DefinitionsReader.read(
+                List.of(Files.write(dir.resolve("f.yaml"), bytes)), InputStream.nullInputStream());
     }
 
     private Definitions read(String text) throws IOException {
@@ -97,7 +100,9 @@ class DefinitionsFileTest {
         refused("topics:\n  a: {settings: {retention.ms: 7GiB}}", ":2: retention.ms=7GiB: the unit must be");
         refused("topics:\n  a: !!java.io.File x", ":2: tags are not supported");
         refused("topics:\n\ta:", ":2: invalid YAML");
-        refused("topics: {}\n---\ntopics: {}", ":2: invalid YAML");
+        refused("topics: {a: {}}\n---\ntopics:\n  a:\n    partitions: 1", ":4: duplicate topic a, also at ");
+        refused("topic-rules: []\n---\ntopic-rules: []", ":3: duplicate topic-rules");
+        refused("topics:\n  a: {<<: 3}", ":2: expected lines");
         refused("topics: " + "[".repeat(10_000), ":1: values are nested");
         refused(
                 "acls:\n- {principal: 'User:a', topic: t, allow: raed}",
@@ -111,6 +116,34 @@ class DefinitionsFileTest {
                 ":3: duplicate quotas");
         refused("scope: []", ":1: an empty scope");
         refused("# nothing", "is empty");
+    }
+
+    @Test
+    void ownKeysWinOverMergedOnesAndEarlierMergesOverLaterOnes() throws IOException {
+        assertThat(read("""
+                x-small: &small {partitions: 1, replication-factor: 1}
+                x-week: &week {retention.ms: 1w, cleanup.policy: delete}
+                topics:
+                  a: &a {partitions: 3, <<: *small}
+                  b:
+                    <<: [*a, *small]
+                    settings: {<<: *week, cleanup.policy: compact}
+                """)).isEqualTo(read("""
+                topics:
+                  a: {partitions: 3, replication-factor: 1}
+                  b: {partitions: 3, replication-factor: 1, settings: {retention.ms: 7d, cleanup.policy: compact}}
+                """));
+        refused("x-a: &a {partitons: 1}\ntopics: {a: {<<: *a}}", ":1: unknown key 'partitons'");
+    }
+
+    @Test
+    void mergesCannotMultiplyWithoutBound() {
+        refused("topics: &a {<<: *a}", "merges itself");
+        StringBuilder doubling = new StringBuilder("x-0: &m0 {}\n");
+        for (int i = 1; i <= 60; i++) {
+            doubling.append("x-%d: &m%1$d {<<: [*m%d, *m%2$d]}\n".formatted(i, i - 1));
+        }
+        refused(doubling + "topics: *m60", "more than 32 mappings");
     }
 
     private void refused(String text, String message) {

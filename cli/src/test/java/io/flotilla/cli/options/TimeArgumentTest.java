@@ -29,7 +29,7 @@ class TimeArgumentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "15", "1772366400", "-5m", "2026-13-01", "2026-03-01T25:00", "1w"})
+    @ValueSource(strings = {"", "15", "1772366400", "-5m", "2026-13-01", "2026-03-01T25:00", "1M"})
     void refusesTheRest(String text) {
         assertThatThrownBy(() -> times.convert(text)).hasMessageContaining("is not a time; write");
     }

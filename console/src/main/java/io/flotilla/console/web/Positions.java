@@ -60,15 +60,13 @@ public final class Positions {
         return new Position.Offset(Long.parseLong(digits));
     }
 
-    /** A time copied from a page may end in {@code UTC}. */
+    /** A time that ends in {@code UTC} needs no zone, so it works in one that the broker does not know. */
     private static Position time(String text, String zone) {
-        String bare = text.replaceFirst(" UTC$", "");
-        Clock clock = zone.isEmpty() || !bare.equals(text) ? Clock.systemUTC() : clockIn(zone);
+        Clock clock = zone.isEmpty() || text.endsWith(" UTC") ? Clock.systemUTC() : clockIn(zone);
         try {
-            return new Position.Time(new TimeParser(clock).parse(bare));
+            return new Position.Time(new TimeParser(clock).parse(text));
         } catch (IllegalArgumentException e) {
-            throw Refusal.badInput(
-                    "'" + text + "' is not a time; write 2026-03-01 12:00, or an age such as 30s, 15m, 2h or 7d.");
+            throw Refusal.badInput(Formats.sentence(String.valueOf(e.getMessage())));
         }
     }
 

@@ -5,15 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.fuzz.Fuzz;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /** The topic rules of a file for {@code flotilla apply} are refused with a message, or can be exported again. */
 public final class RuleFileFuzzer {
-    private static final Path FILE = Path.of("topic-rules.yaml");
-
     private RuleFileFuzzer() {}
 
     public static List<byte[]> seeds() {
@@ -28,7 +25,9 @@ public final class RuleFileFuzzer {
     public static void fuzzerTestOneInput(byte[] input) throws IOException {
         List<TopicRule> rules;
         try {
-            rules = TopicRulesSection.read(YamlValue.read(Files.write(FILE, input)));
+            rules = TopicRulesSection.read(
+                    YamlValue.documents(Source.read(Source.STANDARD_INPUT, new ByteArrayInputStream(input)))
+                            .get(0));
         } catch (CommandException refused) {
             return;
         }

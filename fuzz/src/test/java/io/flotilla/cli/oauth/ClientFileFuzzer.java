@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.ConfigException;
+import io.flotilla.broker.config.read.JaasEntry;
+import io.flotilla.broker.config.read.LibrdkafkaNames;
 import io.flotilla.broker.config.read.PropertyFile;
 import io.flotilla.broker.config.read.UnreadableFileException;
 import io.flotilla.fuzz.Fuzz;
@@ -19,7 +21,7 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 
 /**
- * A client's properties are refused, or mean what they mean to Kafka's tools; a mirror link takes them or lists their problems. A profile's
+ * A client's properties are refused, or mean what they mean to Kafka's tools; a mirror link takes them or lists their problems; librdkafka's names give a valid login. A profile's
  * tokens are ignored, or survive a round trip.
  */
 public final class ClientFileFuzzer {
@@ -46,8 +48,21 @@ public final class ClientFileFuzzer {
                 sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required \\
                   username="ann" password="s\\u00e9cret";
                 """;
+        String librdkafka = """
+                metadata.broker.list=127.0.0.1:9093
+                security.protocol=sasl_ssl
+                sasl.mechanisms=SCRAM-SHA-512
+                sasl.username=ann
+                sasl.password=a"b\\c
+                ssl.ca.location=ca.pem
+                ssl.endpoint.identification.algorithm=none
+                """;
         String tokens = "client\na.b.c\n2026-01-01T00:00:00Z\n2026-01-01T01:00:00.5Z\nrefresh\n";
-        return List.of(properties.getBytes(ISO_8859_1), properties.getBytes(UTF_16), tokens.getBytes(ISO_8859_1));
+        return List.of(
+                properties.getBytes(ISO_8859_1),
+                librdkafka.getBytes(ISO_8859_1),
+                properties.getBytes(UTF_16),
+                tokens.getBytes(ISO_8859_1));
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws IOException {
@@ -68,6 +83,11 @@ public final class ClientFileFuzzer {
             entries = PropertyFile.readClient(PROFILE);
         } catch (UnreadableFileException refused) {
             return;
+        }
+        Map<String, PropertyFile.Entry> translated = LibrdkafkaNames.translate(entries, problem -> {});
+        PropertyFile.Entry login = translated.get("sasl.jaas.config");
+        if (login != null && !login.inFile()) {
+            var unused = JaasEntry.parse(login.value());
         }
         if (PLAIN.matcher(text).matches()) {
             Properties expected = new Properties();

@@ -64,7 +64,7 @@ public final class MirrorLinkProperties {
     public static final Property<String> CLIENT_CONFIG = LINK.text("client.config")
             .emptyIsUnset()
             .doc(
-                    "The path of a Java client's properties file for the source. It supplies the link's properties that are not set here."
+                    "The path of a Java or librdkafka client's properties file for the source. It supplies the link's properties that are not set here."
                             + " The broker reads it when it starts.");
 
     public static final Property<SecurityProtocol> SECURITY_PROTOCOL = LINK.parsed(

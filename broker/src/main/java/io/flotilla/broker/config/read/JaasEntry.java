@@ -46,6 +46,16 @@ public record JaasEntry(String mechanismPrefix, Map<String, Secret> users, Map<S
         }
     }
 
+    /** Returns an option's value as an entry writes it. */
+    public static String quoted(String text) {
+        return '"'
+                + text.replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                        .replace("\n", "\\n")
+                        .replace("\r", "\\r")
+                + '"';
+    }
+
     /** Whether the module implements this SASL mechanism. */
     public boolean isFor(String mechanism) {
         return mechanism.startsWith(mechanismPrefix);

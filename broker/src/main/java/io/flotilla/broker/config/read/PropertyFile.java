@@ -68,6 +68,15 @@ public final class PropertyFile {
         }
     }
 
+    /** Whether a value is the path of a folder. */
+    public static boolean isFolder(String value) {
+        try {
+            return Files.isDirectory(Path.of(value));
+        } catch (InvalidPathException e) {
+            return false;
+        }
+    }
+
     public static List<Entry> parse(List<String> lines, String file) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
@@ -79,8 +88,9 @@ public final class PropertyFile {
             String origin = file + ":" + (first + 1);
             Properties properties = load(logical.toString(), origin);
             for (String name : properties.stringPropertyNames()) {
-                String typed =
-                        NAME.matcher(logical.toString().replace("\\\n", " ")).replaceFirst("");
+                String typed = NAME.matcher(
+                                logical.toString().replace("\\\n", " ").stripLeading())
+                        .replaceFirst("");
                 entries.add(new Entry(name, properties.getProperty(name), typed, origin, true));
             }
         }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.net.tls;
 
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -32,6 +33,11 @@ public final class KeyStores {
         } catch (IOException needsPassword) {
             return readable;
         }
+    }
+
+    /** Accepts any certificate, for a client whose user has turned verification off. */
+    public static TrustManagerFactory trustingAll() {
+        return InsecureTrustManagerFactory.INSTANCE;
     }
 
     /** Says why {@link #authorities} may have found nothing. */
