@@ -1,16 +1,20 @@
+@import io.flotilla.console.records.ProduceForm
 @import io.flotilla.console.web.*
 @param Visit visit
-@param Integer model
+@param ProduceForm.Model model
 !{String topic = visit.text("topic");}
-@template.topics.frame(visit = visit, topic = topic, content = @`
+@template.topics.frame(visit = visit, topic = topic, head = @`<link rel="stylesheet" href="/assets/records.css"><script type="module" src="/assets/produce.js"></script>`, content = @`
   <section class="card narrow">
     <header><h2>Produce a record</h2></header>
     @template.ui.form(visit = visit, action = Links.topic(topic) + "/records", submit = "Produce", content = @`
+      @if(model.encodings().problem() != null)<p class="notice warn">${model.encodings().problem()}</p>@endif
       <div class="fields">
         <label>Key <input name="key" placeholder="None" autocomplete="off" autocapitalize="off"></label>
-        <label>Partition <input name="partition" type="number" min="0" max="${model - 1}" placeholder="Chosen by the key"></label>
+        <label>Partition <input name="partition" type="number" min="0" max="${model.partitions() - 1}" placeholder="Chosen by the key"></label>
       </div>
-      <label>Value <textarea name="value" rows="8" spellcheck="false" autofocus></textarea></label>
+      @template.records.encoding(label = "Key", name = "key", choices = model.encodings().key())
+      <label>Value <textarea name="value" rows="10" spellcheck="false" autofocus></textarea></label>
+      @template.records.encoding(label = "Value", name = "value", choices = model.encodings().value())
       <label class="check"><input type="checkbox" name="tombstone" value="1"> Tombstone: no value, which deletes the key from a compacted topic</label>
       <label>Headers <textarea name="headers" rows="2" spellcheck="false"></textarea><small>One name=value on each line.</small></label>
     `)

@@ -14,9 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bytes as the text of a form's field, in a notation that gives exactly these bytes back.
  *
- * @param notation {@code text}, {@code escaped}, {@code hex}, {@code null} or the label of a {@link NumberType}
+ * @param notation {@code text}, {@code escaped}, {@code hex}, {@code null}, {@link #DECODED} or the label of a {@link NumberType}
  */
 public record Editable(String notation, String text) {
+    /** The notation of JSON that a schema decoded. Its bytes are that JSON, for a {@link FormEncoder}. */
+    public static final String DECODED = "decoded";
+
     private static final Pattern ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|\\\\)?");
 
     /** Uses the number type if the bytes are such a number. */
@@ -73,7 +76,7 @@ public record Editable(String notation, String text) {
         // Browsers send each line break of a text area as CR LF.
         String typed = text.replace("\r\n", "\n");
         return switch (notation) {
-            case "text" -> typed.getBytes(UTF_8);
+            case "text", DECODED -> typed.getBytes(UTF_8);
             case "escaped" -> unescape(typed).getBytes(UTF_8);
             case "hex" -> hex(typed);
             case "null" -> {

@@ -6,6 +6,7 @@ import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Producer;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.console.schemas.RegistryAccess;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
@@ -16,16 +17,24 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** Produces one record. */
-final class ProduceForm {
+public final class ProduceForm {
     private static final short ACKS_ALL = -1;
+
+    /** What the form offers. */
+    public record Model(int partitions, EncodingChoices encodings) {}
 
     private ProduceForm() {}
 
-    static void addTo(Router router) {
-        router.get(
-                "/topics/{topic}/records/new",
-                visit -> visit.page("records/produce", partitionCount(visit, visit.text("topic"))));
-        router.post("/topics/{topic}/records", visit -> produce(visit, visit.text("topic"), record(visit)));
+    static void addTo(Router router, RegistryAccess registry) {
+        router.get("/topics/{topic}/records/new", visit -> form(visit, registry));
+        router.post("/topics/{topic}/records", visit -> produce(visit, visit.text("topic"), record(visit, registry)));
+    }
+
+    private static Response form(Visit visit, RegistryAccess registry) {
+        String topic = visit.text("topic");
+        return visit.page(
+                "records/produce",
+                new Model(partitionCount(visit, topic), EncodingChoices.of(registry.subjects(visit, topic))));
     }
 
     /** Fails for a topic that does not exist, which a producer would create. */
@@ -41,19 +50,21 @@ final class ProduceForm {
         return visit.done(Links.topic(topic) + "/records", "Produced a record to " + topic + ".");
     }
 
-    private static NewRecord record(Visit visit) {
+    private static NewRecord record(Visit visit, RegistryAccess registry) {
         OptionalLong partition = visit.number("partition", 0, partitionCount(visit, visit.text("topic")) - 1);
-        String key = visit.text("key");
         // Browsers send each line break of a text area as CR LF.
+        String key = visit.text("key").replace("\r\n", "\n");
         String value = visit.text("value").replace("\r\n", "\n");
         boolean tombstone = !visit.text("tombstone").isEmpty();
         if (tombstone && !value.isEmpty()) {
             throw Refusal.badInput("A tombstone has no value. Clear the value or the checkbox.");
         }
+        FormEncoder encoder =
+                new FormEncoder(visit, registry.subjects(visit, visit.text("topic")), headers(visit.text("headers")));
         return new NewRecord(
-                key.isEmpty() ? null : key.getBytes(UTF_8),
-                tombstone ? null : value.getBytes(UTF_8),
-                headers(visit.text("headers")),
+                encoder.encode(true, key.isEmpty() ? null : key.getBytes(UTF_8)),
+                encoder.encode(false, tombstone ? null : value.getBytes(UTF_8)),
+                encoder.headers(),
                 partition.isPresent() ? (int) partition.getAsLong() : null,
                 null);
     }

@@ -47,8 +47,8 @@ public final class RecordPages {
                 visit -> slots.run(() -> new Download(visit, registry.decoder(visit)).step(), Download::busy));
         router.get("/topics/{topic}/records/{partition}/{offset}", visit -> single(visit, registry.decoder(visit)));
         router.get("/topics/{topic}/records/{partition}/{offset}/copy", visit -> copy(visit, registry.decoder(visit)));
-        ProduceForm.addTo(router);
-        RepublishForm.addTo(router);
+        ProduceForm.addTo(router, registry);
+        RepublishForm.addTo(router, registry);
     }
 
     private static Response page(Visit visit, PageDecoder decoder, SearchSlots slots) {

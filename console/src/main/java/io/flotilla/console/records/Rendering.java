@@ -101,7 +101,7 @@ public enum Rendering {
         return binary ? Optional.empty() : Optional.of(text);
     }
 
-    private static Optional<String> json(String text, boolean whole) {
+    static Optional<String> json(String text, boolean whole) {
         if (!text.stripLeading().startsWith("{") && !text.stripLeading().startsWith("[")) {
             return Optional.empty();
         }

@@ -1,9 +1,14 @@
 package io.flotilla.console.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.client.records.Outcome;
+import io.flotilla.client.records.Decoded;
+import io.flotilla.client.records.Decoder;
+import io.flotilla.console.schemas.RegistryAccess;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
@@ -15,6 +20,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Produces a copy of a record, which the user may edit first. */
@@ -35,16 +41,17 @@ public final class RepublishForm {
             @Nullable Editable key,
             @Nullable Editable value,
             @Nullable List<Header> headers,
-            Outcome outcome) {}
+            Outcome outcome,
+            EncodingChoices encodings) {}
 
     /** The name is escaped. */
     public record Header(String name, Editable value) {}
 
     private RepublishForm() {}
 
-    static void addTo(Router router) {
-        router.get(PATH, RepublishForm::form);
-        router.post(PATH, RepublishForm::republish);
+    static void addTo(Router router, RegistryAccess registry) {
+        router.get(PATH, visit -> form(visit, registry));
+        router.post(PATH, visit -> republish(visit, registry));
     }
 
     /** Whether there is a topic to which the user could write a record of this page's topic. */
@@ -54,25 +61,38 @@ public final class RepublishForm {
                         || visit.may().onAnyTopic(Operation.WRITE));
     }
 
-    private static Response form(Visit visit) {
+    private static Response form(Visit visit, RegistryAccess registry) {
         if (!visit.readOnly() && !isOffered(visit)) {
             throw Refusal.denied("You need the right WRITE on a topic.");
         }
         Queries.Whole source = Queries.whole(visit);
-        Record record = source.record();
+        Decoder decoder = ChosenDecoder.of(visit, registry.decoder(visit));
         return visit.page(
                 "records/republish",
                 new Model(
-                        editable(record.key(), MAX_KEY_BYTES, visit.text("keys")),
-                        editable(record.value(), MAX_VALUE_BYTES, visit.text("values")),
-                        editable(record.headers()),
-                        source.outcome()));
+                        editable(visit, decoder, source.record(), true),
+                        editable(visit, decoder, source.record(), false),
+                        editable(source.record().headers()),
+                        source.outcome(),
+                        EncodingChoices.of(registry.subjects(visit, visit.text("topic")))));
     }
 
-    private static @Nullable Editable editable(@Nullable ByteBuf bytes, int maxBytes, String numberType) {
-        return size(bytes) > maxBytes
-                ? null
-                : Editable.of(array(bytes), NumberType.named(numberType).orElse(null));
+    private static @Nullable Editable editable(Visit visit, Decoder decoder, Record record, boolean isKey) {
+        ByteBuf bytes = isKey ? record.key() : record.value();
+        int maxBytes = isKey ? MAX_KEY_BYTES : MAX_VALUE_BYTES;
+        if (size(bytes) > maxBytes) {
+            return null;
+        }
+        Decoded decoded = bytes == null ? null : decoder.decode(visit.text("topic"), isKey, bytes, record.headers());
+        if (decoded != null && decoded.json() != null && !decoded.schemaId().isEmpty()) {
+            String json = Rendering.json(decoded.json(), true).orElse(decoded.json());
+            if (json.getBytes(UTF_8).length <= maxBytes) {
+                return new Editable(Editable.DECODED, json);
+            }
+        }
+        return Editable.of(
+                array(bytes),
+                NumberType.named(visit.text(isKey ? "keys" : "values")).orElse(null));
     }
 
     private static @Nullable List<Header> editable(List<RecordHeader> headers) {
@@ -90,7 +110,7 @@ public final class RepublishForm {
                 .toList();
     }
 
-    private static Response republish(Visit visit) {
+    private static Response republish(Visit visit, RegistryAccess registry) {
         String topic = visit.text("to").strip();
         if (topic.isEmpty()) {
             throw Refusal.badInput("Name the topic to write to.");
@@ -102,18 +122,27 @@ public final class RepublishForm {
             partition = (int) chosen.orElse(Queries.partition(visit));
         }
         List<String> kept = visit.texts("keep");
-        Record source = kept.isEmpty() ? null : Queries.whole(visit).record();
+        // Read only if needed, since retention may have deleted it while the user typed.
+        Supplier<Record> source = () -> Queries.whole(visit).record();
+        FormEncoder encoder = new FormEncoder(
+                visit,
+                registry.subjects(visit, topic),
+                kept.contains("headers") ? source.get().headers() : headers(visit));
         NewRecord record = new NewRecord(
-                source != null && kept.contains("key") ? array(source.key()) : typed(visit, "key"),
-                source != null && kept.contains("value") ? array(source.value()) : typed(visit, "value"),
-                source != null && kept.contains("headers") ? source.headers() : headers(visit),
-                partition,
-                null);
+                part(visit, encoder, source, true), part(visit, encoder, source, false), encoder.headers(), partition, null);
         return ProduceForm.produce(visit, topic, record);
     }
 
-    private static byte @Nullable [] typed(Visit visit, String name) {
-        return new Editable(visit.text(name + "As"), visit.text(name)).bytes();
+    private static byte @Nullable [] part(Visit visit, FormEncoder encoder, Supplier<Record> source, boolean isKey) {
+        String name = isKey ? "key" : "value";
+        if (visit.texts("keep").contains(name)) {
+            return encoder.encode(isKey, array(isKey ? source.get().key() : source.get().value()));
+        }
+        Editable typed = new Editable(visit.text(name + "As"), visit.text(name));
+        byte[] bytes = typed.bytes();
+        return bytes != null && typed.notation().equals(Editable.DECODED)
+                ? encoder.encodeEdited(isKey, bytes, source.get())
+                : encoder.encode(isKey, bytes);
     }
 
     private static List<RecordHeader> headers(Visit visit) {

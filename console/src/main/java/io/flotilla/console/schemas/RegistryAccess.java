@@ -144,6 +144,13 @@ public final class RegistryAccess {
                         Subjects.DEFAULT_CONTEXT));
     }
 
+    /**
+     * Returns the subjects of a topic that the user may describe. As for decoding, an outside registry needs no other right.
+     */
+    public TopicSubjects subjects(Visit visit, String topic) {
+        return new TopicSubjects(topic, isOn() ? client(visit) : null, LIMITS);
+    }
+
     /** Runs a page's calls. An outside registry needs this right on the cluster. */
     <T> T use(Visit visit, Operation right, Function<RegistryClient, T> calls) {
         if (!isOn()) {
@@ -156,12 +163,15 @@ public final class RegistryAccess {
         try {
             return calls.apply(client(visit));
         } catch (RegistryException e) {
-            String text = Formats.sentence(e.text());
-            if (e.isDenial() || e.isOutage()) {
-                throw e.isDenial() ? Refusal.denied(text) : Refusal.unavailable(text);
-            }
-            throw e.isNotFound() ? Refusal.notFound(text) : Refusal.badInput(text);
+            throw refusal(e, Formats.sentence(e.text()));
         }
+    }
+
+    static Refusal refusal(RegistryException e, String text) {
+        if (e.isDenial() || e.isOutage()) {
+            return e.isDenial() ? Refusal.denied(text) : Refusal.unavailable(text);
+        }
+        return e.isNotFound() ? Refusal.notFound(text) : Refusal.badInput(text);
     }
 
     /** Whether the user may register a version of this subject or, if it is empty, of any. */

@@ -44,7 +44,7 @@ public record RegistryDecoder(RecordDecoder schemas, String context) implements 
     static @Nullable ByteBuffer header(boolean isKey, List<RecordHeader> headers) {
         ByteBuf last = null;
         for (RecordHeader header : headers) {
-            last = header.key().equals(isKey ? SchemaId.KEY_HEADER : SchemaId.VALUE_HEADER) ? header.value() : last;
+            last = header.key().equals(SchemaId.header(isKey)) ? header.value() : last;
         }
         return last == null ? null : last.nioBuffer();
     }

@@ -40,6 +40,11 @@ public final class Refusal extends RuntimeException {
         return new Refusal(status, Formats.sentence(String.valueOf(failure.getMessage())));
     }
 
+    /** Returns this refusal with more sentences, which start with a space. */
+    public Refusal followedBy(String more) {
+        return new Refusal(status, text() + more);
+    }
+
     public int status() {
         return status;
     }

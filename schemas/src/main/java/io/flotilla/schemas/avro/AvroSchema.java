@@ -1,5 +1,6 @@
 package io.flotilla.schemas.avro;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.flotilla.schemas.model.Incompatibility;
 import io.flotilla.schemas.model.InvalidDataException;
 import io.flotilla.schemas.model.InvalidSchemaException;
@@ -193,6 +194,11 @@ public final class AvroSchema implements io.flotilla.schemas.model.Schema {
     @Override
     public void validate(ByteBuffer payload) throws InvalidDataException {
         new AvroDecoder(payload, limits, null).read(root);
+    }
+
+    @Override
+    public @Nullable JsonNode template(@Nullable String message) {
+        return AvroTemplate.of(root);
     }
 
     @Override

@@ -121,6 +121,11 @@ public final class JsonSchema implements Schema {
     }
 
     @Override
+    public @Nullable JsonNode template(@Nullable String message) {
+        return JsonTemplate.of(graph);
+    }
+
+    @Override
     public byte[] encode(String json, @Nullable String message) throws InvalidDataException {
         JsonNode value = JsonText.readData(json, limits.maxDepth());
         check(graph, value, json.length());

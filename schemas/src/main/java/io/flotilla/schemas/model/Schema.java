@@ -1,5 +1,6 @@
 package io.flotilla.schemas.model;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -69,4 +70,18 @@ public interface Schema {
      * @param message which Protobuf message; null for the first, and for other formats
      */
     byte[] encode(String json, @Nullable String message) throws InvalidDataException;
+
+    /** Returns the full name of a payload's Protobuf message; null for other formats. */
+    default @Nullable String messageOf(ByteBuffer payload) throws InvalidDataException {
+        return null;
+    }
+
+    /**
+     * Returns a small value that shows the fields, for a user to fill in; null if it finds none. {@link #encode} takes it, unless a JSON
+     * Schema has conditions that are too intricate.
+     *
+     * @param message as for {@link #encode}
+     */
+    @Nullable
+    JsonNode template(@Nullable String message) throws InvalidDataException;
 }

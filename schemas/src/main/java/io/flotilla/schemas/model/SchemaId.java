@@ -9,6 +9,11 @@ public sealed interface SchemaId {
     String KEY_HEADER = "__key_schema_id";
     String VALUE_HEADER = "__value_schema_id";
 
+    /** Returns the name of the header for a key or for a value. */
+    static String header(boolean isKey) {
+        return isKey ? KEY_HEADER : VALUE_HEADER;
+    }
+
     /** Byte 0, then the id in four bytes. */
     record Id(int id) implements SchemaId {
         public static final int BYTES = 5;

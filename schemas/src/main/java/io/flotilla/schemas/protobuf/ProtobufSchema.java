@@ -1,5 +1,6 @@
 package io.flotilla.schemas.protobuf;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -248,6 +249,16 @@ public final class ProtobufSchema implements Schema {
         } catch (InvalidDataException notTheUsualType) {
             return other;
         }
+    }
+
+    @Override
+    public String messageOf(ByteBuffer payload) throws InvalidDataException {
+        return read(payload).type().getFullName();
+    }
+
+    @Override
+    public @Nullable JsonNode template(@Nullable String message) throws InvalidDataException {
+        return ProtobufTemplate.of(message(message));
     }
 
     @Override
