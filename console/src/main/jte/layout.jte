@@ -6,12 +6,13 @@
 @param String section = ""
 @param Content head = null
 @param Content content
+!{var cluster = visit.cluster().orElse(null);}
 <!DOCTYPE html>
 <html lang="en">
 <head>
   <meta charset="utf-8">
   <meta name="viewport" content="width=device-width, initial-scale=1">
-  <title>${title} · Flotilla</title>
+  <title>${title}${cluster == null ? "" : " · " + cluster.name()} · Flotilla</title>
   <link rel="icon" href="/assets/logo.svg">
   <link rel="stylesheet" href="/assets/console.css">
   <script src="/assets/theme.js"></script>
@@ -21,6 +22,7 @@
 <body>
 <a class="skip" href="#main">Skip to content</a>
 <header class="top">
+  @if(cluster != null)<p id="cluster">Cluster <strong>${cluster.name()}</strong> at ${cluster.address()}</p>@endif
   <a class="brand" href="/"><img src="/assets/logo.svg" alt="" width="26" height="26">Flotilla</a>
   @if(!visit.lacksLogin())
     <nav aria-label="Sections">

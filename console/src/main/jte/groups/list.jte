@@ -8,6 +8,7 @@
   <form class="toolbar" method="get" action="/groups" role="search">
     <input type="search" name="q" value="${visit.text("q")}" placeholder="Search groups" aria-label="Search groups">
     <label><span class="hidden-label">Type</span>@template.ui.select(visit = visit, name = "type", submit = true, options = List.of("", "All types", "classic", "Classic", "consumer", "Consumer", "share", "Share", "streams", "Streams"))</label>
+    <input type="hidden" name="sort" value="${visit.text("sort")}">
     <button>Search</button>
   </form>
   <div class="stack" id="groups" data-live="3000">
@@ -20,8 +21,8 @@
         <header><h2>${Formats.count(model.all().items().size(), "group")}</h2><span class="muted">${Formats.number(model.idleTimes().size())} idle</span></header>
         <div class="table"><table>
           <thead><tr>
-            <th>Group</th><th class="wide-only">Type</th><th>State</th><th class="num wide-only">Idle for</th><th class="num wide-only">Members</th>
-            <th class="wide-only">Topics</th><th class="num">Lag</th><th class="num wide-only">Oldest unread</th><th class="wide-only trend-column">Trend</th>
+            @template.ui.sort(visit = visit, key = "name", label = "Group")<th class="wide-only">Type</th><th>State</th><th class="num wide-only">Idle for</th><th class="num wide-only">Members</th>
+            <th class="wide-only">Topics</th>@template.ui.sort(visit = visit, key = "lag", label = "Lag", number = true)<th class="num wide-only">Oldest unread</th><th class="wide-only trend-column">Trend</th>
           </tr></thead>
           <tbody>
           @for(GroupPages.Row row : model.rows().items())

@@ -38,9 +38,15 @@
         <span class="badge">Tombstone</span>
       @elseif(record.value().size() == 0)
         <span class="muted">Empty</span>
+        @template.records.schema(bytes = record.value())
       @else
-        <%-- A parser drops a line break that follows the opening tag of pre, but not of samp. --%>
-        <pre class="${rendering.isHex(record.value()) ? "hex" : null}"><samp>${rendering.block(record.value())}</samp></pre>
+        !{var json = rendering.jsonLines(record.value());}
+        @if(json.isEmpty())
+          <%-- A parser drops a line break that follows the opening tag of pre, but not of samp. --%>
+          <pre class="${rendering.isHex(record.value()) ? "hex" : null}"><samp>${rendering.block(record.value())}</samp></pre>
+        @else
+          <div class="json mono" role="group" aria-label="Value as JSON">@template.records.json(lines = json)</div>
+        @endif
         @template.records.schema(bytes = record.value())
         @if(!record.value().isWhole())
           <p class="muted">The first ${Amounts.bytes(record.value().head().length)}.

@@ -23,6 +23,9 @@
   @if(listing.undecoded() != null)
     <p class="notice warn"><strong>Some records were not decoded</strong>, so they are ${search ? "searched" : "shown"} as bytes: ${listing.undecoded()}</p>
   @endif
+  @if(listing.unmarked() != null && listing.undecoded() == null)
+    <p class="notice info">Records that lack their schema's encoding are not marked. ${listing.unmarked()}</p>
+  @endif
   @if(listing.leftOut() > 0)
     <p class="notice info">A page reads ${listing.partitions().size()} partitions, here ${listing.partitions().get(0)} to ${listing.partitions().get(listing.partitions().size() - 1)}.
       <a href="${listing.nextPartitions(visit)}">Go on with the other ${Formats.number(listing.leftOut())}</a>.</p>

@@ -2,6 +2,7 @@
 @import io.flotilla.client.records.Found
 @import io.flotilla.client.records.Outcome
 @import io.flotilla.console.records.Rendering
+@import io.flotilla.console.schemas.UnencodedMarker
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Found found
@@ -16,6 +17,8 @@
       <span class="key mono">@if(record.key() != null)<span class="hidden-label">Key </span>${rendering.line(record.key())}@endif</span>
       <span class="value mono">
         @template.records.outcome(outcome = outcome)
+        @if(UnencodedMarker.isMarked(record.key()))<span class="badge warn">Key not encoded</span>@endif
+        @if(UnencodedMarker.isMarked(record.value()))<span class="badge warn">Not encoded</span>@endif
         @if(!record.isSearchable())<span class="badge info">Too many headers to search</span>@endif
         @if(record.value() == null)<span class="badge">Tombstone</span>@else<span class="hidden-label">Value </span><bdi>${rendering.line(record.value())}</bdi>@endif
       </span>

@@ -21,7 +21,9 @@
           @template.ui.sort(visit = visit, key = "state", label = "State")
           @template.ui.sort(visit = visit, key = "partitions", label = "Partitions", number = true)
           @template.ui.sort(visit = visit, key = "replicas", label = "Replicas", number = true)
-          <th>Cleanup</th><th>Retention</th><th class="num">In</th><th class="num">Out</th>
+          <th>Cleanup</th><th>Retention</th>
+          @template.ui.sort(visit = visit, key = "in", label = "In", number = true)
+          @template.ui.sort(visit = visit, key = "out", label = "Out", number = true)
           @template.ui.sort(visit = visit, key = "size", label = "Size", number = true)
         </tr></thead>
         <tbody>

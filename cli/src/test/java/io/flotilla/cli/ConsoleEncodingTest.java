@@ -44,7 +44,7 @@ class ConsoleEncodingTest {
         cluster = new ConsoleFixture(
                 dir, false, Map.of("schema.registry.listener", "127.0.0.1:" + SchemasTest.freePort()));
         console = cluster.visitor(cluster.startConsole(Map.of()));
-        Await.untilAsserted(() -> run("", "schema list"));
+        Await.until("the registry answers", () -> console.get("/schemas").statusCode() == 200);
     }
 
     @AfterAll
@@ -109,12 +109,10 @@ class ConsoleEncodingTest {
                 .isEqualTo(6);
 
         // Field 15 is not in the schema, so JSON cannot carry it.
-        String withUnknownField = record("refunds", 0).path("value").asText() + "x\u0001";
-        run(
-                new ObjectMapper().writeValueAsString(Map.of("value", withUnknownField)),
-                "produce refunds --json");
+        String withUnknownField = bytes("refunds", 0) + "x\u0001";
+        run(new ObjectMapper().writeValueAsString(Map.of("value", withUnknownField)), "produce refunds --json");
         written(republish("refunds", 2, "refunds", "valueAs", "decoded", "value", offeredValue("refunds", 2)));
-        assertThat(record("refunds", 3).path("value").asText()).isEqualTo(withUnknownField);
+        assertThat(bytes("refunds", 3)).isEqualTo(withUnknownField);
     }
 
     @Test
@@ -138,7 +136,7 @@ class ConsoleEncodingTest {
     void aHeaderThatNamesTheOldSchemaGoes() throws IOException {
         topic("headed", "AVRO", ORDER.formatted(""));
         written(produce("headed", "value", "{'item': 'rope'}"));
-        String framed = record("headed", 0).path("value").asText();
+        String framed = bytes("headed", 0);
         Map<String, Object> inHeader =
                 Map.of("value", framed.substring(5), "headers", Map.of("__value_schema_id", framed.substring(0, 5)));
         run(new ObjectMapper().writeValueAsString(inHeader), "produce headed --json");
@@ -223,6 +221,11 @@ class ConsoleEncodingTest {
         return new ObjectMapper()
                 .readTree(console.get("/topics/" + topic + "/records/0/" + offset + "/copy?part=record")
                         .body());
+    }
+
+    /** Returns an encoded value whose bytes are all ASCII. */
+    private static String bytes(String topic, int offset) throws IOException {
+        return new String(record(topic, offset).path("valueBase64").binaryValue(), UTF_8);
     }
 
     private static void run(String input, String line) {

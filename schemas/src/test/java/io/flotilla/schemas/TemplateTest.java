@@ -63,8 +63,8 @@ class TemplateTest {
                 }""");
         assertThat(validTemplate(schema, null)).isEqualTo("{'children':[{}]}");
         assertThat(validTemplate(schema, "shop.Order"))
-                .isEqualTo("{'state':'NEW','notes':{'0':''},'card':'','paidAt':'1970-01-01T00:00:00Z','tip':0,"
-                        + "'extra':{},'tags':{},'scan':''}");
+                .isEqualTo("{'state':'NEW','notes':{'0':''},'paidAt':'1970-01-01T00:00:00Z','tip':0,"
+                        + "'extra':{},'tags':{},'scan':'','card':''}");
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.flotilla.cli.records;
 
-
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.client.records.NewRecord;
 import io.flotilla.schemas.client.RecordEncoder;

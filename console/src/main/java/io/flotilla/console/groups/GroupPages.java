@@ -18,6 +18,7 @@ import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -87,15 +88,17 @@ public final class GroupPages {
                         () -> Refusal.notFound("There is no group '" + id + "'. It may have expired or been deleted."));
     }
 
-    /** Describes only the groups of one page, so the cost hardly depends on how many there are. */
+    /** Describes only the groups of one page, unless the order needs the lag of all. */
     private static Response list(Visit visit) {
         Groups groups = new Groups(visit.client());
         Partial<Listed> all = groups.listAvailable();
-        Paging<Listed> page = Paging.of(visit, matching(visit, all.items()));
-        Map<String, Group> described = page.items().isEmpty()
-                ? Map.of()
-                : groups.describeAvailable(page.items()).stream()
-                        .collect(Collectors.toMap(Group::id, Function.identity()));
+        List<Listed> matching = matching(visit, all.items());
+        List<Listed> needed = visit.text("sort").matches("-?lag")
+                ? matching
+                : Paging.of(visit, sorted(visit, matching, Map.of())).items();
+        Map<String, Group> described =
+                groups.describeAvailable(needed).stream().collect(Collectors.toMap(Group::id, Function.identity()));
+        Paging<Listed> page = Paging.of(visit, sorted(visit, matching, described));
         List<Row> rows = page.items().stream()
                 .map(listed -> row(visit, listed, described.get(listed.id())))
                 .toList();
@@ -111,6 +114,22 @@ public final class GroupPages {
                 .filter(group -> group.id().toLowerCase(Locale.ROOT).contains(search))
                 .filter(group -> type.isEmpty() || group.type().toString().equals(type))
                 .toList();
+    }
+
+    /** Groups whose lag is unknown come last in both directions. */
+    private static List<Listed> sorted(Visit visit, List<Listed> groups, Map<String, Group> described) {
+        Function<Listed, @Nullable Long> lag = listed -> {
+            Group group = described.get(listed.id());
+            return group == null ? null : group.lag();
+        };
+        Comparator<Listed> order =
+                switch (visit.text("sort")) {
+                    case "lag" -> Comparator.comparing(lag, Comparator.nullsLast(Comparator.naturalOrder()));
+                    case "-lag" -> Comparator.comparing(lag, Comparator.nullsLast(Comparator.reverseOrder()));
+                    case "-name" -> Comparator.comparing(Listed::id).reversed();
+                    default -> Comparator.comparing(Listed::id);
+                };
+        return groups.stream().sorted(order).toList();
     }
 
     private static Row row(Visit visit, Listed listed, @Nullable Group group) {

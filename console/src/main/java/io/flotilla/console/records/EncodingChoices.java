@@ -58,7 +58,9 @@ public record EncodingChoices(
         List<Choice> choices = new ArrayList<>();
         int chars = 0;
         for (String message : several ? encoder.schema().names() : List.of("")) {
-            String template = chars < MAX_TEMPLATE_CHARS && choices.size() < MAX_TEMPLATES ? template(encoder, message, isKey) : "";
+            String template = chars < MAX_TEMPLATE_CHARS && choices.size() < MAX_TEMPLATES
+                    ? template(encoder, message, isKey)
+                    : "";
             chars += template.length();
             choices.add(new Choice(message, (format + " " + message).strip() + ", " + encoder.name(), template));
         }
@@ -70,7 +72,9 @@ public record EncodingChoices(
         try {
             JsonNode template = encoder.schema().template(message.isEmpty() ? null : message);
             String json = template == null ? "" : template.toString();
-            return json.length() > MAX_TEMPLATE_CHARS ? "" : oneLine ? json : Rendering.json(json, true).orElse(json);
+            return json.length() > MAX_TEMPLATE_CHARS
+                    ? ""
+                    : oneLine ? json : Rendering.json(json, true).orElse(json);
         } catch (InvalidDataException noMessage) {
             return "";
         }

@@ -74,9 +74,7 @@ final class FormEncoder {
     }
 
     private static boolean isSame(String decoded, byte[] typed) {
-        return Rendering.json(decoded, true)
-                .orElse(decoded)
-                .equals(new String(typed, UTF_8).strip());
+        return Rendering.json(decoded, true).orElse(decoded).equals(new String(typed, UTF_8).strip());
     }
 
     private byte[] encode(boolean isKey, byte[] json, RecordEncoder encoder, @Nullable String usualMessage) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions those that were read, in order
  * @param leftOut how many more were asked for than a page reads
  * @param undecoded why some records that name a schema stayed bytes; null if none did
+ * @param unmarked why records that are not encoded have no mark; null if they have
  */
 public record Listing(
         Page page,
@@ -29,7 +30,8 @@ public record Listing(
         Rendering rendering,
         List<Integer> partitions,
         int leftOut,
-        @Nullable String undecoded) {
+        @Nullable String undecoded,
+        @Nullable String unmarked) {
     /** Whether a limit on bytes or time, or a missing leader, ended the page before it was full. */
     public boolean stoppedEarly() {
         return page.remaining() > 0 && page.found().size() < RecordPages.MAX_RECORDS;

@@ -11,6 +11,7 @@ import io.flotilla.client.records.RecordQuery;
 import io.flotilla.client.records.RecordQuery.Direction;
 import io.flotilla.console.schemas.PageDecoder;
 import io.flotilla.console.schemas.RegistryAccess;
+import io.flotilla.console.schemas.UnencodedMarker;
 import io.flotilla.console.search.Search;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Formats;
@@ -70,6 +71,7 @@ public final class RecordPages {
         Rendering rendering = Rendering.named(visit.text("format"));
         boolean tail = !visit.text("tail").isEmpty();
         Position from = Positions.position(visit, "from");
+        UnencodedMarker marker = decoder.marking(ChosenDecoder.of(visit, decoder));
         String after = visit.text("after");
         String before = visit.text("before");
         boolean forward = !tail && before.isEmpty() && (!after.isEmpty() || !(from instanceof Position.End));
@@ -81,7 +83,7 @@ public final class RecordPages {
                 LIST_EXCERPT_BYTES,
                 tail ? MAX_TAIL_BYTES : Queries.MAX_BYTES,
                 maxMillis,
-                ChosenDecoder.of(visit, decoder));
+                marker);
         RecordBrowser browser = new RecordBrowser(visit.client(), visit.text("topic"), query);
         List<Integer> asked = Positions.partitions(visit, browser.partitionCount());
         List<Integer> partitions = asked.subList(0, Math.min(asked.size(), MAX_PARTITIONS));
@@ -96,15 +98,18 @@ public final class RecordPages {
                 rendering,
                 partitions,
                 asked.size() - partitions.size(),
-                decoder.problem());
+                decoder.problem(),
+                marker.problem());
     }
 
-    private static Response single(Visit visit, Decoder decoder) {
+    private static Response single(Visit visit, PageDecoder decoder) {
         String topic = visit.text("topic");
         int partition = Queries.partition(visit);
         long offset = Queries.offset(visit);
         Page page = new RecordBrowser(
-                        visit.client(), topic, Queries.one(SINGLE_EXCERPT_BYTES, ChosenDecoder.of(visit, decoder)))
+                        visit.client(),
+                        topic,
+                        Queries.one(SINGLE_EXCERPT_BYTES, decoder.marking(ChosenDecoder.of(visit, decoder))))
                 .read(List.of(partition), new Position.Offset(offset), Map.of());
         String cause = page.unavailable().get(partition);
         if (cause != null) {
@@ -117,8 +122,7 @@ public final class RecordPages {
                 .filter(one -> one.offset() <= offset && offset < one.nextOffset())
                 .findFirst()
                 .orElseThrow(() -> Queries.noRecord(visit));
-        Rendering rendering = visit.text("format").isEmpty() ? Rendering.JSON : Rendering.named(visit.text("format"));
-        return visit.page("records/single", new Single(found, rendering));
+        return visit.page("records/single", new Single(found, Rendering.named(visit.text("format"))));
     }
 
     /** Returns the text for the clipboard, which is whole where a page shows an excerpt. */

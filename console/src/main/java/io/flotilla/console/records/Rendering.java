@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
@@ -16,6 +17,7 @@ import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +42,8 @@ public enum Rendering {
 
     static Rendering named(String name) {
         return switch (name) {
-            case "", "text" -> TEXT;
-            case "json" -> JSON;
+            case "", "json" -> JSON;
+            case "text" -> TEXT;
             case "hex" -> HEX;
             default -> throw Refusal.badInput("'format' must be text, json or hex.");
         };
@@ -82,6 +84,15 @@ public enum Rendering {
                 + (bytes.isWhole() ? "" : "…");
     }
 
+    /** Like {@link #block}, in lines to color and fold; nothing unless it writes indented JSON of moderate length. */
+    public List<JsonLine> jsonLines(Excerpt bytes) {
+        return text(bytes)
+                .filter(text -> this == JSON)
+                .flatMap(text -> json(text, bytes.isWhole()))
+                .map(json -> JsonLine.of(json + (bytes.isWhole() ? "" : "…")))
+                .orElse(List.of());
+    }
+
     /** Whether {@link #block} writes a hex dump, whose lines must not wrap. */
     public boolean isHex(Excerpt bytes) {
         return text(bytes).isEmpty();
@@ -112,6 +123,10 @@ public enum Rendering {
                 if (parser.currentToken().isNumeric()) {
                     // A number keeps the digits that it was written with.
                     generator.writeNumber(parser.getText());
+                } else if (!whole && parser.hasToken(JsonToken.VALUE_STRING) && endsWithinString(parser)) {
+                    generator.writeRawValue(
+                            text.substring((int) parser.currentTokenLocation().getCharOffset()));
+                    break;
                 } else {
                     generator.copyCurrentEvent(parser);
                 }
@@ -125,6 +140,15 @@ public enum Rendering {
             }
         }
         return Optional.of(out.toString());
+    }
+
+    private static boolean endsWithinString(JsonParser parser) throws IOException {
+        try {
+            parser.finishToken();
+            return false;
+        } catch (JsonEOFException e) {
+            return true;
+        }
     }
 
     private static JsonGenerator generator(StringWriter out) throws IOException {

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.client.records.NewRecord;
-import io.flotilla.client.records.Outcome;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
+import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Outcome;
 import io.flotilla.console.schemas.RegistryAccess;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
@@ -129,14 +129,19 @@ public final class RepublishForm {
                 registry.subjects(visit, topic),
                 kept.contains("headers") ? source.get().headers() : headers(visit));
         NewRecord record = new NewRecord(
-                part(visit, encoder, source, true), part(visit, encoder, source, false), encoder.headers(), partition, null);
+                part(visit, encoder, source, true),
+                part(visit, encoder, source, false),
+                encoder.headers(),
+                partition,
+                null);
         return ProduceForm.produce(visit, topic, record);
     }
 
     private static byte @Nullable [] part(Visit visit, FormEncoder encoder, Supplier<Record> source, boolean isKey) {
         String name = isKey ? "key" : "value";
         if (visit.texts("keep").contains(name)) {
-            return encoder.encode(isKey, array(isKey ? source.get().key() : source.get().value()));
+            return encoder.encode(
+                    isKey, array(isKey ? source.get().key() : source.get().value()));
         }
         Editable typed = new Editable(visit.text(name + "As"), visit.text(name));
         byte[] bytes = typed.bytes();

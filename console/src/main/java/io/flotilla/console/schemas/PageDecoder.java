@@ -6,6 +6,7 @@ import io.flotilla.wire.record.RecordHeader;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +17,13 @@ public final class PageDecoder implements Decoder {
 
     private final boolean on;
     private final Supplier<Decoder> loader;
+    private final Function<Decoder, UnencodedMarker> marker;
     private final long startNanos = System.nanoTime();
     private @Nullable Decoder decoder;
     private @Nullable String firstProblem;
 
-    PageDecoder(boolean on, Supplier<Decoder> loader) {
+    PageDecoder(boolean on, Supplier<Decoder> loader, Function<Decoder, UnencodedMarker> marker) {
+        this.marker = marker;
         this.on = on;
         this.loader = loader;
     }
@@ -42,6 +45,11 @@ public final class PageDecoder implements Decoder {
             firstProblem = decoded.problem();
         }
         return decoded;
+    }
+
+    /** Adds marks for the page's topic to the decoder that the user chose. It may wait for the registry. */
+    public UnencodedMarker marking(Decoder chosen) {
+        return marker.apply(chosen);
     }
 
     /** Why some record stayed undecoded; null if none did. */

@@ -12,6 +12,7 @@ import io.flotilla.broker.net.tls.StorePassword;
 import io.flotilla.broker.net.tls.TlsEngines;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.connection.ClientSecurity;
+import io.flotilla.client.records.Decoder;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Visit;
@@ -45,6 +46,9 @@ public final class RegistryAccess {
     /** Bounds how long a user decodes with schemas that the user may no longer read. */
     private static final Duration CACHE_LIFETIME = Duration.ofMinutes(1);
 
+    /** Not every step of a search or a live tail should wait for a registry that is down. */
+    private static final Duration FAILURE_PAUSE = Duration.ofMinutes(1);
+
     /** Decoding shares the broker's heap. */
     private static final SchemaLimits LIMITS = new SchemaLimits(
             SchemaLimits.DEFAULT.maxTextChars(),
@@ -63,6 +67,11 @@ public final class RegistryAccess {
 
     private @Nullable TlsEngines trusted;
     private boolean hasOwnKey;
+
+    /** Why the lookup of a topic's subjects failed; null if it did not. */
+    private static final class Failure {
+        volatile @Nullable String problem;
+    }
 
     private RegistryAccess(
             List<String> urls,
@@ -141,12 +150,22 @@ public final class RegistryAccess {
                                         RecordDecoder.class,
                                         CACHE_LIFETIME,
                                         () -> new RecordDecoder(client(visit), LIMITS)),
-                        Subjects.DEFAULT_CONTEXT));
+                        Subjects.DEFAULT_CONTEXT),
+                chosen -> marker(visit, chosen));
     }
 
-    /**
-     * Returns the subjects of a topic that the user may describe. As for decoding, an outside registry needs no other right.
-     */
+    private UnencodedMarker marker(Visit visit, Decoder chosen) {
+        String topic = visit.text("topic");
+        Failure last = visit.memory().cached("subjects of " + topic, Failure.class, FAILURE_PAUSE, Failure::new);
+        if (last.problem != null) {
+            return new UnencodedMarker(chosen, null, null, last.problem);
+        }
+        UnencodedMarker marker = UnencodedMarker.of(chosen, subjects(visit, topic));
+        last.problem = marker.problem();
+        return marker;
+    }
+
+    /** The caller must show the result only to a user who may describe the topic. As for decoding, that suffices for an outside registry. */
     public TopicSubjects subjects(Visit visit, String topic) {
         return new TopicSubjects(topic, isOn() ? client(visit) : null, LIMITS);
     }

@@ -33,7 +33,8 @@ public final class TopicSubjects {
      *
      * @param message null unless it is Protobuf
      */
-    public record Encoded(String json, RecordEncoder encoder, @Nullable String message) {}
+    public record Encoded(
+            String json, RecordEncoder encoder, @Nullable String message) {}
 
     /** @param registry null if the console has none */
     TopicSubjects(String topic, @Nullable RegistryClient registry, SchemaLimits limits) {
@@ -72,7 +73,8 @@ public final class TopicSubjects {
         }
         RecordEncoder encoder = encoder(result.schema(), "the original record");
         try {
-            ByteBuffer payload = Objects.requireNonNull(SchemaId.read(bytes, header)).payload();
+            ByteBuffer payload =
+                    Objects.requireNonNull(SchemaId.read(bytes, header)).payload();
             return new Encoded(result.json(), encoder, encoder.schema().messageOf(payload));
         } catch (InvalidDataException e) {
             throw new IllegalStateException("A payload that was decoded has a message", e);

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.SettingScope;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Traffic;
+import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Formats;
@@ -14,6 +15,7 @@ import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The page {@code /topics}, and the creation of a topic. */
 public final class TopicListPage {
+    private static final Duration READINGS_MAX_AGE = Duration.ofDays(1);
+    private static final long SECOND_READING_MS = 1_000;
+
     private TopicListPage() {}
 
     /**
@@ -54,7 +59,7 @@ public final class TopicListPage {
         }
 
         public String rate(ToDoubleFunction<Traffic.TopicRates> direction) {
-            return rates == null ? "–" : Formats.bytes(Math.round(direction.applyAsDouble(rates))) + "/s";
+            return rates == null ? "–" : Formats.bytes(rounded(rates, direction)) + "/s";
         }
     }
 
@@ -64,7 +69,7 @@ public final class TopicListPage {
         router.post("/topics", TopicListPage::create);
     }
 
-    /** Sizes, settings and throughput are read only for the topics of the page, unless the order needs all sizes. */
+    /** Sizes, settings and throughput are read only for the topics of the page, unless the order needs those of all. */
     private static Response list(Visit visit) {
         MetadataResponse cluster = visit.client().retrying(() -> visit.client().metadata(null, false));
         String search = visit.text("q").strip().toLowerCase(Locale.ROOT);
@@ -77,11 +82,13 @@ public final class TopicListPage {
         String sort = visit.text("sort");
         boolean bySize = sort.matches("-?size");
         Map<String, TopicDetails> allSizes = bySize ? sizes(visit, matching) : Map.of();
-        Paging<MetadataResponse.Topic> page = Paging.of(visit, sorted(matching, sort, allSizes));
+        boolean byTraffic = sort.matches("-?(in|out)");
+        Map<UUID, Traffic.TopicRates> allRates = byTraffic ? ratesAtOnce(visit, matching) : Map.of();
+        Paging<MetadataResponse.Topic> page = Paging.of(visit, sorted(matching, sort, allSizes, allRates));
         Map<String, TopicDetails> sizes = bySize ? allSizes : sizes(visit, page.items());
         Map<String, TopicRules> rules = TopicRules.of(
                 visit, page.items().stream().map(MetadataResponse.Topic::name).toList());
-        Map<UUID, Traffic.TopicRates> rates = rates(visit, page.items());
+        Map<UUID, Traffic.TopicRates> rates = byTraffic ? allRates : rates(visit, page.items());
         Set<Integer> up =
                 cluster.brokers().stream().map(MetadataResponse.Broker::nodeId).collect(Collectors.toSet());
         List<Row> rows = page.items().stream()
@@ -105,11 +112,25 @@ public final class TopicListPage {
                 .collect(Collectors.toMap(TopicDetails::name, topic -> topic));
     }
 
+    /** A rate needs two readings, so the first request waits for the second one. */
+    private static Map<UUID, Traffic.TopicRates> ratesAtOnce(Visit visit, List<MetadataResponse.Topic> topics) {
+        Map<UUID, Traffic.TopicRates> rates = rates(visit, topics);
+        if (!rates.isEmpty() || topics.isEmpty() || !visit.may().onCluster(Operation.DESCRIBE)) {
+            return rates;
+        }
+        KafkaClient.pause(SECOND_READING_MS);
+        return rates(visit, topics);
+    }
+
     private static Map<UUID, Traffic.TopicRates> rates(Visit visit, List<MetadataResponse.Topic> topics) {
         List<UUID> ids = topics.stream().map(MetadataResponse.Topic::topicId).toList();
         // Each set of topics has its own readings, so that two tabs do not spoil each other's.
         TopicThroughput throughput = visit.memory()
-                .keep("throughput of " + Set.copyOf(ids).hashCode(), TopicThroughput.class, TopicThroughput::new);
+                .cached(
+                        "throughput of " + Set.copyOf(ids).hashCode(),
+                        TopicThroughput.class,
+                        READINGS_MAX_AGE,
+                        TopicThroughput::new);
         return visit.may()
                 .loadWithCluster(
                         Operation.DESCRIBE, () -> throughput.add(System.nanoTime(), Traffic.read(visit.client(), ids)))
@@ -118,12 +139,19 @@ public final class TopicListPage {
 
     /** Takes the topics in the order of their names, and computes each one's key once. */
     private static List<MetadataResponse.Topic> sorted(
-            List<MetadataResponse.Topic> topics, String sort, Map<String, TopicDetails> sizes) {
+            List<MetadataResponse.Topic> topics,
+            String sort,
+            Map<String, TopicDetails> sizes,
+            Map<UUID, Traffic.TopicRates> rates) {
         long[] keys = IntStream.range(0, topics.size())
                 .mapToLong(i -> switch (sort.startsWith("-") ? sort.substring(1) : sort) {
                     case "partitions" -> topics.get(i).partitions().size();
                     case "replicas" -> replicas(topics.get(i));
                     case "size" -> totalBytes(sizes.get(topics.get(i).name()));
+                    case "in" ->
+                        rounded(rates.get(topics.get(i).topicId()), Traffic.TopicRates::producedBytesPerSecond);
+                    case "out" ->
+                        rounded(rates.get(topics.get(i).topicId()), Traffic.TopicRates::fetchedBytesPerSecond);
                     case "state" -> Replication.of(topics.get(i)).rank();
                     default -> i;
                 })
@@ -142,6 +170,10 @@ public final class TopicListPage {
                 .mapToInt(partition -> partition.replicaNodes().size())
                 .min()
                 .orElse(0);
+    }
+
+    private static long rounded(Traffic.@Nullable TopicRates rates, ToDoubleFunction<Traffic.TopicRates> direction) {
+        return rates == null ? -1 : Math.round(direction.applyAsDouble(rates));
     }
 
     private static long totalBytes(@Nullable TopicDetails topic) {

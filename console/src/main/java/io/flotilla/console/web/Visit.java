@@ -5,8 +5,11 @@ import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import io.flotilla.broker.http.server.Request;
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.ClusterName;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,7 @@ public final class Visit implements AutoCloseable {
     private static final long PAGE_TIMEOUT_MS = 2_000;
 
     private static final long ACTION_TIMEOUT_MS = 15_000;
+    private static final Duration CLUSTER_NAME_MAX_AGE = Duration.ofMinutes(1);
     private static final String NOTICE = "done";
     private static final TemplateEngine TEMPLATES = TemplateEngine.createPrecompiled(ContentType.Html);
 
@@ -33,6 +38,8 @@ public final class Visit implements AutoCloseable {
     private final Set<String> missingParts = new LinkedHashSet<>();
     private Map<String, String> variables = Map.of();
     private Clients.@Nullable Lease lease;
+
+    private record Named(@Nullable ClusterName cluster) {}
 
     Visit(Request request, Session session, Policy policy) {
         this.request = request;
@@ -78,6 +85,22 @@ public final class Visit implements AutoCloseable {
     /** Names the brokers whose part this page lacks, in sentences. The layout shows them. */
     public List<String> missingParts() {
         return missingParts.stream().map(Formats::sentence).toList();
+    }
+
+    /** Names the cluster; nothing before the login, or if it does not answer. */
+    public Optional<ClusterName> cluster() {
+        if (lacksLogin()) {
+            return Optional.empty();
+        }
+        Supplier<Named> query = () -> {
+            try {
+                return new Named(ClusterName.of(client()));
+            } catch (ClientException | Refusal e) {
+                return new Named(null);
+            }
+        };
+        return Optional.ofNullable(memory().cached("cluster", Named.class, CLUSTER_NAME_MAX_AGE, query)
+                .cluster());
     }
 
     /** Returns what the user may do. Ask before you offer a button or load a part that needs a right. */

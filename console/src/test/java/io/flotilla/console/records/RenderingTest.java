@@ -1,10 +1,12 @@
 package io.flotilla.console.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.client.records.Excerpt;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RenderingTest {
@@ -17,8 +19,46 @@ class RenderingTest {
     @Test
     void clippedJsonIsIndentedAsFarAsItGoes() {
         assertThat(Rendering.JSON.block(head("{\"a\":true,\"b\":\"a long text\"}", 18)))
-                .startsWith("{\n  \"a\": true,\n  \"b\"")
-                .endsWith("…");
+                .isEqualTo("{\n  \"a\": true,\n  \"b\": \"a l…");
+    }
+
+    @Test
+    void jsonHasKindsAndFolds() {
+        List<JsonLine> lines = Rendering.JSON.jsonLines(whole("{\"a\\\":\":[-1e3,null],\"b\":\"}: {\"}"));
+        assertThat(outline(lines))
+                .isEqualTo(
+                        "{(  name\"a\\\":\": [(    number-1e3,|    literalnull|  ],)|  name\"b\": string\"}: {\"|})");
+    }
+
+    @Test
+    void onlyJsonOfModerateLengthIsColored() {
+        assertThat(Rendering.JSON.jsonLines(whole("[" + "1,".repeat(4_000) + "1]")))
+                .isNotEmpty();
+        assertThat(Rendering.JSON.jsonLines(whole("[" + "1,".repeat(6_000) + "1]")))
+                .isEmpty();
+        assertThat(Rendering.JSON.jsonLines(whole("[\"" + "\\n".repeat(100_000) + "\"]")))
+                .isNotEmpty();
+        assertThat(Rendering.JSON.jsonLines(whole("{\"a\":1"))).isEmpty();
+        assertThat(Rendering.TEXT.jsonLines(whole("{}"))).isEmpty();
+    }
+
+    @Test
+    void foldsAreNestedOnlySoDeep() {
+        String deep = "[".repeat(40) + "\"" + "x".repeat(1_000) + "\"" + "]".repeat(40);
+        String outline = outline(Rendering.JSON.jsonLines(whole(deep)));
+        assertThat(outline.chars().filter(c -> c == '(')).hasSize(30);
+        assertThat(outline.replaceAll("[ |()]|string", "")).isEqualTo(deep);
+        assertThat(outline).endsWith("|  ])|])");
+    }
+
+    /** Writes each piece after its kind, and what folds in parentheses. */
+    private static String outline(List<JsonLine> lines) {
+        return lines.stream()
+                .map(line -> line.pieces().stream()
+                                .map(piece -> piece.kind() + piece.text())
+                                .collect(joining())
+                        + (line.inside().isEmpty() ? "" : "(" + outline(line.inside()) + ")"))
+                .collect(joining("|"));
     }
 
     @Test

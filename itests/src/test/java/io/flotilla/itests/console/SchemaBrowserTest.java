@@ -69,7 +69,9 @@ class SchemaBrowserTest {
             screenshot(browser, "difference");
 
             browser.open(console + "/topics/orders/records");
-            browser.driver().findElements(By.cssSelector("#records summary")).forEach(WebElement::click);
+            browser.driver()
+                    .findElements(By.cssSelector("#records summary.line"))
+                    .forEach(WebElement::click);
             assertThat(browser.text()).contains("\"quantity\":4711", "Not decoded");
             screenshot(browser, "records");
             browser.click("orders-value, version 1");

@@ -43,7 +43,8 @@ final class AvroTemplate {
             case INT, LONG -> NODES.numberNode(0);
             case FLOAT, DOUBLE -> NODES.numberNode(0.0);
             case STRING, BYTES -> NODES.textNode("");
-            case FIXED -> type.getFixedSize() > MAX_FIXED_BYTES ? null : NODES.textNode("0".repeat(type.getFixedSize()));
+            case FIXED ->
+                type.getFixedSize() > MAX_FIXED_BYTES ? null : NODES.textNode("0".repeat(type.getFixedSize()));
             case ENUM ->
                 type.getEnumSymbols().stream().findFirst().map(NODES::textNode).orElse(null);
             case RECORD -> budget.within(type, () -> record(type));

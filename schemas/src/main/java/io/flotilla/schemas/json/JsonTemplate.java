@@ -73,9 +73,8 @@ final class JsonTemplate {
         }
         for (JsonNode proposal : proposals(place, taken.size())) {
             if (!taken.contains(proposal)
-                    && nodes.stream()
-                            .allMatch(node -> Validation.mistakes(graph, node, proposal, steps)
-                                    .isEmpty())) {
+                    && nodes.stream().allMatch(node -> Validation.mistakes(graph, node, proposal, steps)
+                            .isEmpty())) {
                 return proposal;
             }
             failed.add(proposal);
@@ -106,20 +105,25 @@ final class JsonTemplate {
     private List<JsonNode> proposals(Written place, int variant) {
         List<JsonNode> all = new ArrayList<>();
         for (Node part : place.parts()) {
-            Stream.of(part.get("const"), part.json.path("default"), part.json.path("examples").path(0))
+            Stream.of(
+                            part.get("const"),
+                            part.json.path("default"),
+                            part.json.path("examples").path(0))
                     .filter(value -> !value.isMissingNode() && !value.isNull())
                     .forEach(all::add);
             part.get("enum").valueStream().limit(variant + 10L).forEach(all::add);
         }
         boolean untyped = place.having("type").isEmpty();
-        if (place.kinds().contains(Written.Kind.OBJECT) && !(untyped && names(place, false).isEmpty())) {
+        if (place.kinds().contains(Written.Kind.OBJECT)
+                && !(untyped && names(place, false).isEmpty())) {
             Object type = place.having("properties").stream().findFirst().orElse(Node.TRUE);
             all.add(budget.within(type, () -> object(place, false)));
             if (!place.having("maxProperties").isEmpty() || !place.decided().isEmpty() || hasConditions(place)) {
                 all.add(budget.within(type, () -> object(place, true)));
             }
         }
-        if (place.kinds().contains(Written.Kind.ARRAY) && !(untyped && place.having("items").isEmpty())) {
+        if (place.kinds().contains(Written.Kind.ARRAY)
+                && !(untyped && place.having("items").isEmpty())) {
             all.add(budget.within(new Object(), () -> array(place)));
         }
         if (place.kinds().contains(Written.Kind.STRING)) {
@@ -221,7 +225,8 @@ final class JsonTemplate {
         for (BigDecimal bound : bounds) {
             BigDecimal below = bound.divide(step, 0, RoundingMode.FLOOR);
             Stream.of(variant, variant + 1, -variant - 1)
-                    .forEach(away -> numbers.add(below.add(BigDecimal.valueOf(away)).multiply(step)));
+                    .forEach(away ->
+                            numbers.add(below.add(BigDecimal.valueOf(away)).multiply(step)));
             numbers.add(bound.add(bounds.get(0)).multiply(new BigDecimal("0.5")));
         }
         return numbers;

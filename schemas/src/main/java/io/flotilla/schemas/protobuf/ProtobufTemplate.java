@@ -64,7 +64,8 @@ final class ProtobufTemplate {
         if (!field.isMapField()) {
             return NODES.arrayNode().add(value);
         }
-        String key = field.getMessageType().findFieldByNumber(1).getDefaultValue().toString();
+        String key =
+                field.getMessageType().findFieldByNumber(1).getDefaultValue().toString();
         return NODES.objectNode().set(key.isEmpty() ? "key" : key, value);
     }
 
