@@ -1,4 +1,5 @@
 @import io.flotilla.client.groups.Group
+@import io.flotilla.client.groups.OffsetLoss
 @import io.flotilla.console.web.*
 @param Visit visit
 @param Group model
@@ -7,7 +8,7 @@
     <header><h2>Delete this group</h2></header>
     @if(model.members().isEmpty())
       @template.ui.form(visit = visit, action = visit.link(), submit = "Delete group", danger = true, content = @`
-        <p>This deletes its offsets in ${Formats.count(model.partitions().size(), "partition")}, but no records. A client that joins later starts as if the group had never read.</p>
+        @template.ui.preview(visit = visit, preview = OffsetLoss.ofDeletion(model))
         @template.ui.confirm(name = model.id())
       `)
     @else

@@ -24,7 +24,7 @@
     @elseif(model.preview().failed())
       <p class="notice bad" role="alert">@template.ui.prose(text = model.preview().problem())</p>
     @else
-      !{SeekForm.Preview preview = model.preview().get(); Paging<Seek.Step> paging = Paging.of(visit, preview.steps());}
+      !{SeekForm.Plan preview = model.preview().get(); Paging<Seek.Step> paging = Paging.of(visit, preview.steps());}
       <section class="card">
         <header><h2>Preview</h2>
           <span class="muted">The group would read ${Formats.count(preview.repeated(), "offset")} again and skip ${Formats.number(preview.skipped())}.</span>
@@ -33,7 +33,7 @@
           <thead><tr><th>Partition</th><th class="num wide-only">Now</th><th class="num">Afterwards</th><th class="num">Change</th></tr></thead>
           <tbody>
           @for(Seek.Step step : paging.items())
-            !{long distance = SeekForm.Preview.distance(step);}
+            !{long distance = SeekForm.Plan.distance(step);}
             <tr>
               <td class="wrap">${step.partition().toString()}</td>
               <td class="num wide-only">${Formats.number(step.offset())}</td>
@@ -52,9 +52,10 @@
       @if(!refused)
         <section class="card narrow">
           @template.ui.form(visit = visit, action = preview.action(), submit = live ? "Seek live" : "Set offsets", danger = true, content = @`
+            @template.ui.preview(visit = visit, preview = preview.loss())
             @if(visit.text("to").equals("end"))<p>The group also skips the records that arrive until you confirm.</p>@endif
             @if(group.type() == GroupType.SHARE)<p>A share group forgets what it has acknowledged in these partitions.</p>@endif
-            @if(live)<p>This pauses the members, sets the offsets and resumes them. A paused group stays paused. If members need over 20 seconds to stop, pause the group first. ${group.missingOffsets(group.partitions()).orElse("")}</p>@endif
+            @if(live)<p>This pauses the members, sets the offsets and resumes them. A paused group stays paused. If members need over 20 seconds to stop, pause the group first.</p>@endif
             @template.ui.confirm(name = group.id())
           `)
         </section>

@@ -28,7 +28,7 @@
       @else
         <section class="card">
           <header><h2>Trim</h2></header>
-          @template.ui.form(visit = visit, action = path + "/trim", submit = "Delete records", danger = true, content = @`
+          @template.ui.form(visit = visit, action = path + "/trim", submit = "Preview", content = @`
             <p class="muted">Deletes the oldest records for good, even those that a group holds. The topic and its offsets stay.</p>
             <div class="fields">
               <label>Records
@@ -38,16 +38,16 @@
                   <option value="all">All</option>
                 </select>
               </label>
-              <label>Time (UTC) or offset <input name="before" placeholder="2026-01-31T12:00" autocomplete="off"></label>
+              <label><span>Time (<span id="at-zone">UTC</span>) or offset</span> <input name="before" placeholder="2026-01-31 12:00" autocomplete="off"></label>
+              <input type="hidden" name="zone">
               <label>Partition <input name="partition" type="number" min="0" max="${partitions - 1}" placeholder="All"></label>
             </div>
-            @template.ui.confirm(name = topic)
           `)
         </section>
         <section class="card">
           <header><h2>Delete</h2></header>
           @template.ui.form(visit = visit, action = path + "/delete", submit = "Delete topic", danger = true, content = @`
-            <p class="muted">Deletes the topic with all its records, for good.</p>
+            @template.ui.preview(visit = visit, preview = model.deletion())
             @template.ui.confirm(name = topic)
           `)
         </section>

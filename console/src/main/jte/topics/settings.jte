@@ -24,6 +24,7 @@
             `, content = @`
               <p class="muted">@template.ui.prose(text = row.doc())</p>
               <input type="hidden" name="name" value="${row.name()}">
+              <input type="hidden" name="zone">
               <label>Value <input name="value" value="${row.value()}" autocomplete="off" spellcheck="false"><small>${row.allowed()}</small></label>
             `)
           @else

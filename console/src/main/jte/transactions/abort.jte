@@ -9,10 +9,8 @@
   <section class="card narrow">
     @template.ui.form(visit = visit, action = "/transaction/abort?id=" + Links.encode(model.id()), submit = "Abort transaction", danger = true, content = @`
       <input type="hidden" name="transaction" value="${TransactionPages.identity(model)}">
-      <ul>
-        <li>Consumers with <code>read_committed</code> skip its records in ${Formats.count(model.partitions().size(), "partition")}: @template.ui.partitions(visit = visit, partitions = model.partitions())</li>
-        <li>Its producer is fenced: the application gets an error, and must create a new producer.</li>
-      </ul>
+      @template.ui.preview(visit = visit, preview = model.previewAbort())
+      <p>Partitions: @template.ui.partitions(visit = visit, partitions = model.partitions())</p>
       @template.ui.confirm(name = "abort")
     `)
   </section>

@@ -6,9 +6,7 @@ import io.flotilla.cli.records.ProduceCommand;
 import io.flotilla.client.records.Partitioning;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.time.Clock;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,7 +34,7 @@ final class Converters {
                         .orElseThrow(
                                 () -> new TypeConversionException("'" + name + "' is neither java nor librdkafka")))
                 .registerConverter(PartitionName.class, PartitionName::of)
-                .registerConverter(Instant.class, new TimeArgument(Clock.system(ZoneId.systemDefault())));
+                .registerConverter(Instant.class, new TimeArgument(TimeArgument.LOCAL));
     }
 
     private static <T> void add(CommandLine root, Class<T> primitive, Class<T> boxed, ITypeConverter<T> converter) {

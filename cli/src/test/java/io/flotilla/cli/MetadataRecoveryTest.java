@@ -137,6 +137,7 @@ class MetadataRecoveryTest extends CommandFixture {
         run("partition", "recover", "--all", "-b", address);
         assertThat(out())
                 .contains("__cluster_metadata-0", "Kept: all records", "Lost: the configuration", "Nothing was done");
+        assertThat(err()).contains("warning: In cluster ", "Partition __cluster_metadata-0 loses");
         assertThat(broker.ready()).isNotDone();
 
         recover();

@@ -83,7 +83,7 @@ class TopicShorthandsTest {
         output("topic alter aged --delete-config retention.ms");
         assertThat(err()).contains("deletes about 2 of 4 records");
         output("topic alter aged -c retention.ms=1d -c cleanup.policy=compact");
-        assertThat(err()).isEmpty();
+        assertThat(err()).contains("Compaction deletes").doesNotContain("Retention");
         output("topic alter aged --delete-config cleanup.policy");
         assertThat(err()).contains("deletes about 3 of 4 records");
         output("topic alter aged -c retention.bytes=0");

@@ -33,6 +33,11 @@ public final class Amounts {
         return (duration.toHours() == 0 ? "" : duration.toHours() + " h ") + duration.toMinutesPart() + " min";
     }
 
+    /** Returns a text such as {@code 12,345}. */
+    public static String number(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+
     /** Returns a text such as {@code 1 replica} or {@code 2 replicas}. */
     public static String count(long count, String noun) {
         return count(count, noun, noun + "s");

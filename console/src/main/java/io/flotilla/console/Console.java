@@ -84,6 +84,12 @@ public final class Console implements AutoCloseable {
                 .pages();
     }
 
+    /** Returns the path of every action, in the same form. */
+    public static List<String> actions() {
+        return routes(RegistryAccess.own(null, null), MemoryPlan.fixed(System::nanoTime))
+                .actions();
+    }
+
     /** Every page of the console. */
     private static Router routes(RegistryAccess registry, MemoryPlan memory) {
         Router router = new Router();

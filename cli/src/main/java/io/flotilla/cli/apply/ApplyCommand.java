@@ -98,6 +98,7 @@ public final class ApplyCommand implements Callable<Integer> {
             usage.warnOfIgnored(
                     SettingScope.TOPIC, plan.namesSetBy(Change.Step.CREATE_TOPIC, Change.Step.ALTER_SETTINGS));
             usage.warnOfIgnored(SettingScope.GROUP, plan.namesSetBy(Change.Step.ALTER_GROUP));
+            cluster.confirmation(client).warn(plan.preview);
             if (yes && plan.problems.isEmpty()) {
                 plan.apply();
             }

@@ -49,10 +49,9 @@ final class LiveCluster {
 
     /**
      * @param own what is set on the topic, without the throttles that Kafka's tools set during a move
-     * @param effective with the defaults
      * @param explicit the names that brokers describe as set on the topic; the rest of {@code own} is no drift
      */
-    record Settings(SortedMap<String, String> own, Map<String, String> effective, Set<String> explicit) {}
+    record Settings(SortedMap<String, String> own, Set<String> explicit) {}
 
     /** Whether a topic belongs to the brokers or to a schema registry. */
     static boolean isInternal(MetadataResponse.Topic topic) {
@@ -108,10 +107,9 @@ final class LiveCluster {
     }
 
     private static Settings settingsOf(DescribeConfigsResponse.Resource result) {
-        Settings settings = new Settings(new TreeMap<>(), new HashMap<>(), new HashSet<>());
+        Settings settings = new Settings(new TreeMap<>(), new HashSet<>());
         for (DescribeConfigsResponse.Config config : result.configs()) {
             if (config.value() != null) {
-                settings.effective().put(config.name(), config.value());
                 if (config.configSource() == ConfigSource.DYNAMIC_TOPIC_CONFIG.code()) {
                     settings.explicit().add(config.name());
                 }

@@ -1,6 +1,7 @@
 package io.flotilla.cli.apply;
 
 import io.flotilla.client.ClientException;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +19,9 @@ final class Plan {
     final List<String> manual = new ArrayList<>();
     /** What pruning spares. */
     final List<String> kept = new ArrayList<>();
+
+    /** What the changes delete. */
+    Preview preview = Preview.HARMLESS;
 
     /** How many of the first changes are done. */
     private int applied;

@@ -2,7 +2,6 @@ package io.flotilla.cli.apply;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.StickySettings;
-import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.cli.apply.Change.Detail;
 import io.flotilla.client.SettingUnits;
 import io.flotilla.client.admin.Configs;
@@ -23,18 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares, judges and formats the values of settings and quotas. */
 final class SettingValues {
     private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]{1,30}(\\.[0-9]{1,30})?([eE][+-]?[0-9]{1,3})?");
-    private static final List<String> RETENTION = List.of(
-            "retention.ms",
-            "retention.bytes",
-            "delete.retention.ms",
-            RetentionHold.MS.name(),
-            RetentionHold.BYTES.name());
-    private static final String CLEANUP_POLICY = "cleanup.policy";
     private static final Map<String, String> SWITCHED_OFF = Map.ofEntries(
-            Map.entry(
-                    "remote.storage.enable",
-                    "turning tiered storage off deletes the records that only the object store has"),
-            Map.entry("backup.enable", "turning the backup off deletes it"),
             Map.entry("iceberg.mode", "the table gets no more records"),
             Map.entry("confluent.key.schema.validation", "brokers stop validating keys"),
             Map.entry("confluent.value.schema.validation", "brokers stop validating values"),
@@ -116,40 +104,12 @@ final class SettingValues {
         return value;
     }
 
-    /**
-     * Says how a change of a topic's setting endangers records.
-     *
-     * @param before the value in effect
-     * @param after null for the cluster's default, which a client cannot always find out
-     */
-    static Optional<String> danger(String name, @Nullable String before, @Nullable String after) {
-        if (before == null) {
-            return Optional.empty();
-        }
-        String danger = null;
-        if (SWITCHED_OFF.containsKey(name)) {
-            boolean ends =
-                    StickySettings.sticks(name, before) && (after == null || !StickySettings.sticks(name, after));
-            danger = ends ? SWITCHED_OFF.get(name) : null;
-        } else if (name.equals(RetentionHold.GROUPS.name())) {
-            danger = items(after == null ? "" : after).containsAll(items(before))
-                    ? null
-                    : "retention stops waiting for a group";
-        } else if (after == null) {
-            danger = RETENTION.contains(name) || name.equals(CLEANUP_POLICY)
-                    ? "the default of " + name + " may delete records"
-                    : null;
-        } else if (RETENTION.contains(name) && limit(after) < limit(before)) {
-            danger = "a lower " + name + " deletes records";
-        } else if (name.equals(CLEANUP_POLICY) && !items(before).containsAll(items(after))) {
-            danger = "the new cleanup.policy deletes records that the old one keeps";
-        }
-        return Optional.ofNullable(danger);
-    }
-
-    /** A negative limit is none. */
-    private static double limit(String value) {
-        double limit = NUMBER.matcher(value.strip()).matches() ? Double.parseDouble(value) : -1;
-        return limit < 0 ? Double.POSITIVE_INFINITY : limit;
+    /** Says what a topic loses, other than records, when a change switches one of its own settings off. */
+    static Optional<String> lostGuard(Detail detail) {
+        String name = detail.name();
+        boolean ends = detail.from() != null
+                && StickySettings.sticks(name, detail.from())
+                && (detail.to() == null || !StickySettings.sticks(name, detail.to()));
+        return Optional.ofNullable(ends ? SWITCHED_OFF.get(name) : null);
     }
 }

@@ -6,25 +6,37 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.cli.apply.Change.Detail;
 import io.flotilla.cli.apply.Change.Step;
+import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;
 import io.flotilla.client.admin.Configs;
+import io.flotilla.client.admin.RetentionChange;
+import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.TopicDeletion;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.names.StateTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Adds the changes of topics to a plan. */
 final class TopicDifference {
     private final Planner planner;
     private final KafkaClient client;
     private final Plan plan;
+    private final SortedMap<String, List<Detail>> altered = new TreeMap<>();
+    private final List<String> deleted = new ArrayList<>();
+
+    /** The applications that own live topics, by topic. Their topics are not the file's to prune. */
+    private Map<String, String> owners = Map.of();
 
     TopicDifference(Planner planner) {
         this.planner = planner;
@@ -39,6 +51,7 @@ final class TopicDifference {
             plan.problems.add(
                     "--prune topics: this user's list of topics may be incomplete; it needs DESCRIBE on the cluster and on every topic in the scope");
         }
+        owners = StateTopics.owners(live.keySet());
         List<String> compared = live.values().stream()
                 .filter(topic -> wanted.containsKey(topic.name()) || mayPrune(Kind.TOPICS, topic))
                 .map(MetadataResponse.Topic::name)
@@ -47,7 +60,11 @@ final class TopicDifference {
         for (String name : compared) {
             LiveCluster.Settings now = settings.get(name);
             Definitions.Topic topic = wanted.get(name);
-            if (now == null) {
+            if (topic == null && owners.containsKey(name)) {
+                plan.kept.add(
+                        "topic %s is not in the file, and stays because %s keeps its state there; `flotilla topic delete` deletes it"
+                                .formatted(name, owners.get(name)));
+            } else if (now == null) {
                 plan.problems.add("topic " + name + ": reading its settings needs DESCRIBE_CONFIGS on it");
             } else if (topic == null) {
                 delete(name, now);
@@ -57,6 +74,8 @@ final class TopicDifference {
                 compareShape(current, topic);
             }
         }
+        alterSettings();
+        plan.preview = plan.preview.and(TopicDeletion.preview(client, deleted));
         // Brokers validate each new topic alone, so they would find such a pair only halfway through.
         Map<String, String> byMetricForm = new HashMap<>();
         wanted.forEach((name, topic) -> {
@@ -95,20 +114,33 @@ final class TopicDifference {
             if (detail.to() == null && detail.from() != null && StickySettings.sticks(detail.name(), detail.from())) {
                 plan.kept.add("topic %s keeps %s=%s until the file gives it another value"
                         .formatted(topic.name(), detail.name(), detail.from()));
+            } else if (detail.to() == null && owners.containsKey(topic.name())) {
+                plan.kept.add("topic %s keeps %s=%s, because it belongs to %s"
+                        .formatted(topic.name(), detail.name(), detail.from(), owners.get(topic.name())));
             } else {
                 details.add(detail);
             }
         }
-        Configs.Change change = SettingValues.change(details);
-        List<String> warnings = details.stream()
-                .flatMap(detail ->
-                        SettingValues.danger(detail.name(), now.effective().get(detail.name()), detail.to()).stream())
-                .toList();
-        if (!change.isEmpty()) {
-            plan.changes.add(
-                    new Change(Step.ALTER_SETTINGS, topic.name(), details, warnings, validateOnly -> new Configs(client)
-                            .alter(Configs.Resource.TOPIC, topic.name(), change, validateOnly)));
+        if (!details.isEmpty()) {
+            altered.put(topic.name(), details);
         }
+    }
+
+    private void alterSettings() {
+        Map<String, Configs.Change> changes = new HashMap<>();
+        altered.forEach((topic, details) -> changes.put(topic, SettingValues.change(details)));
+        RetentionLoss loss = new RetentionLoss(client, TimeArgument.LOCAL);
+        Map<String, RetentionChange> retention = loss.changes(changes);
+        altered.forEach((topic, details) -> {
+            List<String> warnings = Stream.concat(
+                            Stream.ofNullable(retention.get(topic)).flatMap(change -> change.risks().stream()),
+                            details.stream().flatMap(detail -> SettingValues.lostGuard(detail).stream()))
+                    .toList();
+            plan.changes.add(
+                    new Change(Step.ALTER_SETTINGS, topic, details, warnings, validateOnly -> new Configs(client)
+                            .alter(Configs.Resource.TOPIC, topic, SettingValues.change(details), validateOnly)));
+        });
+        plan.preview = plan.preview.and(loss.ofTopics(changes));
     }
 
     private void compareShape(MetadataResponse.Topic topic, Definitions.Topic wanted) {
@@ -152,6 +184,7 @@ final class TopicDifference {
             plan.kept.add("topic " + name + " is not in the file, and stays because it is protected");
             return;
         }
+        deleted.add(name);
         plan.changes.add(
                 new Change(Step.DELETE_TOPIC, name, List.of(), List.of("all its records are deleted"), validateOnly -> {
                     if (!validateOnly) {

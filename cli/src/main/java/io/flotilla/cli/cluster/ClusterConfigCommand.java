@@ -2,7 +2,9 @@ package io.flotilla.cli.cluster;
 
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.SettingScope;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.ConnectionOptions;
+import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Table;
@@ -10,7 +12,9 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.BrokerConfigs;
 import io.flotilla.client.admin.BrokerConfigs.Setting;
 import io.flotilla.client.admin.Configs;
+import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -125,10 +129,11 @@ final class ClusterConfigCommand implements Runnable {
                             paramLabel = "NAME=VALUE",
                             description = "The new values; durations and sizes may have units, such as 7d or 1GiB.")
                     Map<String, String> values,
-            @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker) {
+            @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker,
+            @Option(names = "--yes", description = Confirmation.HELP) boolean yes) {
         Map<String, String> plain = Usage.of(spec, "set").plain(values);
         try (KafkaClient client = parent.connect(cluster)) {
-            new BrokerConfigs(client).alter(broker, new Configs.Change(plain, List.of()));
+            alter(client, cluster, broker, new Configs.Change(plain, List.of()), yes);
             if (broker == null) {
                 warnOfOwnValues(client, values.keySet());
             }
@@ -140,6 +145,19 @@ final class ClusterConfigCommand implements Runnable {
         if (!effective.isEmpty()) {
             out().println("Set " + String.join(", ", effective) + " for " + scope(broker));
         }
+    }
+
+    private static void alter(
+            KafkaClient client,
+            ConnectionOptions cluster,
+            @Nullable Integer broker,
+            Configs.Change change,
+            boolean yes) {
+        BrokerConfigs configs = new BrokerConfigs(client);
+        configs.alter(broker, change, true);
+        Preview preview = new RetentionLoss(client, TimeArgument.LOCAL).ofBrokers(broker, change);
+        cluster.confirmation(client).require(preview, yes);
+        configs.alter(broker, change, false);
     }
 
     /** The change is already made, so a broker that does not answer fails nothing. */
@@ -165,9 +183,10 @@ final class ClusterConfigCommand implements Runnable {
     void unset(
             @Mixin ConnectionOptions cluster,
             @Parameters(arity = "1..*", paramLabel = "NAME", description = "The properties.") List<String> names,
-            @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker) {
+            @Option(names = "--broker", paramLabel = "ID", description = ONE_BROKER) @Nullable Integer broker,
+            @Option(names = "--yes", description = Confirmation.HELP) boolean yes) {
         try (KafkaClient client = parent.connect(cluster)) {
-            new BrokerConfigs(client).alter(broker, new Configs.Change(Map.of(), names));
+            alter(client, cluster, broker, new Configs.Change(Map.of(), names), yes);
         }
         out().println("Unset " + String.join(", ", names) + " for " + scope(broker));
     }

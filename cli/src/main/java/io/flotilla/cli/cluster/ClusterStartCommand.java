@@ -7,10 +7,12 @@ import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.cli.local.LocalClusterException;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.log.fs.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -98,6 +100,9 @@ final class ClusterStartCommand implements Callable<Integer> {
     @Option(names = "--clean", description = "Delete the cluster's data and settings first.")
     private boolean clean;
 
+    @Option(names = "--yes", description = Confirmation.HELP)
+    private boolean yes;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (Platform.IS_WINDOWS) {
@@ -138,6 +143,10 @@ final class ClusterStartCommand implements Callable<Integer> {
             if (!old.running().isEmpty()) {
                 throw new CommandException(
                         "the cluster in " + old.dir() + " is running; stop it before --clean: flotilla cluster stop");
+            }
+            if (!old.brokers().isEmpty()) {
+                new Confirmation(spec, () -> "the local cluster in " + old.dir())
+                        .require(Preview.of("All topics, groups and settings are deleted."), yes);
             }
             LocalCluster.delete(old.dir());
         }

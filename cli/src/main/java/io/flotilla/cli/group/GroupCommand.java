@@ -2,6 +2,7 @@ package io.flotilla.cli.group;
 
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
@@ -12,6 +13,7 @@ import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
+import io.flotilla.client.groups.OffsetLoss;
 import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -138,10 +140,12 @@ public final class GroupCommand implements Runnable {
     void pause(
             @Mixin BootstrapOption cluster,
             @Parameters(paramLabel = "GROUP", description = "Its id.") String id,
-            @Mixin PauseWaitOption waitOption) {
+            @Mixin PauseWaitOption waitOption,
+            @Option(names = "--yes", description = Confirmation.HELP) boolean yes) {
         GroupPause.Wait wait = waitOption.toWait(spec);
         try (KafkaClient client = cluster.connect()) {
             Group before = new Groups(client).describe(id);
+            cluster.confirmation(client).require(OffsetLoss.ofPause(before), yes);
             GroupPause pause = new GroupPause(client, id);
             pause.start();
             pause.await(wait);

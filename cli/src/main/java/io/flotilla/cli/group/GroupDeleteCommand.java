@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Listing;
@@ -12,6 +13,7 @@ import io.flotilla.client.SettingUnits;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Groups.Listed;
+import io.flotilla.client.groups.OffsetLoss;
 import io.flotilla.wire.message.RedriveGroups;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -53,7 +55,8 @@ final class GroupDeleteCommand implements Runnable {
 
     @Option(
             names = "--yes",
-            description = "With --regex or --idle, delete the matches; without it they are only listed.")
+            description =
+                    Confirmation.HELP + " With --regex or --idle, delete the matches; without it they are only listed.")
     private boolean yes;
 
     @Override
@@ -67,11 +70,12 @@ final class GroupDeleteCommand implements Runnable {
                 .toList();
         Duration minIdle = idle == null ? null : parseIdle(idle);
         try (KafkaClient client = cluster.connect()) {
-            Groups groups = new Groups(client);
             if (regex || minIdle != null) {
-                deleteMatches(groups, patterns, minIdle);
+                deleteMatches(client, patterns, minIdle);
             } else {
-                deleteEach(groups, ids.stream().distinct().toList());
+                List<String> named = ids.stream().distinct().toList();
+                cluster.confirmation(client).require(OffsetLoss.ofDeletion(client, named), yes);
+                deleteEach(new Groups(client), named);
             }
         }
     }
@@ -81,7 +85,8 @@ final class GroupDeleteCommand implements Runnable {
         return SettingUnits.duration(text).orElseThrow(() -> new ParameterException(spec.commandLine(), help));
     }
 
-    private void deleteMatches(Groups groups, List<Pattern> patterns, @Nullable Duration minIdle) {
+    private void deleteMatches(KafkaClient client, List<Pattern> patterns, @Nullable Duration minIdle) {
+        Groups groups = new Groups(client);
         List<Listed> all = groups.list();
         Groups.IdleTimes known = groups.idleTimes();
         if (minIdle != null && !known.missingBrokers().isEmpty()) {
@@ -100,6 +105,9 @@ final class GroupDeleteCommand implements Runnable {
         if (minIdle == null) {
             warnOfRecentUse(matches, idleTimes);
         }
+        cluster.confirmation(client)
+                .warn(OffsetLoss.ofDeletion(
+                        client, matches.stream().map(Listed::id).toList()));
         if (matches.isEmpty()) {
             err().println("No group without members matches."
                     + (regex ? " A pattern must match the whole id, as in 'report-.*'." : ""));

@@ -2,6 +2,7 @@ package io.flotilla.cli.group;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
@@ -14,6 +15,7 @@ import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Seek;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -90,6 +92,9 @@ final class GroupSeekCommand implements Runnable {
     @Mixin
     private PauseWaitOption waitOption;
 
+    @Option(names = "--yes", description = Confirmation.HELP)
+    private boolean yes;
+
     @Option(names = "--dry-run", description = "Show the new offsets, and change nothing.")
     private boolean dryRun;
 
@@ -117,9 +122,8 @@ final class GroupSeekCommand implements Runnable {
             Seek seek = shift == null
                     ? Seek.plan(client, group, partitions, position())
                     : Seek.shift(client, group, partitions, shift);
-            if (live) {
-                seek.missingOffsets().ifPresent(spec.commandLine().getErr()::println);
-            }
+            Preview preview = seek.preview(live).withTime(position(), TimeArgument.LOCAL);
+            cluster.confirmation(client).require(preview, yes || dryRun);
             GroupPause pause = new GroupPause(client, id);
             if (!dryRun
                     && (live || (!group.members().isEmpty() && pause.describe().isPresent()))) {

@@ -9,6 +9,7 @@ import io.flotilla.client.mirror.MirrorStatus;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.mirror.Mirrors.Action;
 import io.flotilla.client.mirror.Mirrors.Selection;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -68,6 +69,9 @@ final class FailoverCommand implements Callable<Integer> {
             }
             new StatusFormat(out, System.currentTimeMillis())
                     .printRisk(before.link(name).only(planned));
+            cluster.confirmation(client)
+                    .warn(Preview.of("The records that link " + name + " has not copied stay missing in "
+                            + StatusFormat.some(planned) + "."));
             if (!yes) {
                 out.println("Nothing was changed. Add --yes to do it.");
                 return 0;

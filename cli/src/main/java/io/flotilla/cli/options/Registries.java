@@ -68,14 +68,34 @@ public final class Registries {
         if (config != null) {
             config.warnOfMisspellings(warnings);
         }
+        Choice choice = choose(option, cluster);
+        return choice == null ? Optional.empty() : Optional.of(named(choice.origin, choice.urls));
+    }
+
+    /** Names the registry that {@link #connect} opens, without its credentials. */
+    String name(@Nullable String option, BootstrapOption cluster) {
+        Choice choice = choose(option, cluster);
+        if (choice != null) {
+            return "the schema registry at "
+                    + String.join(",", parse(choice.origin, choice.urls).bases());
+        }
+        try (KafkaClient client = cluster.connect()) {
+            return "the schema registry of cluster " + cluster.name(client);
+        }
+    }
+
+    private record Choice(String origin, String urls) {}
+
+    /** Returns null for the cluster's own registry. */
+    private @Nullable Choice choose(@Nullable String option, BootstrapOption cluster) {
         if (option != null) {
-            return Optional.of(named("--registry", option));
+            return new Choice("--registry", option);
         }
         String variable = cluster.isLocal() ? "" : Environment.of(spec).variable("FLOTILLA_REGISTRY");
         if (!property(URL).isEmpty() && (variable.isEmpty() || !isProfile())) {
-            return Optional.of(named(URL, property(URL)));
+            return new Choice(URL, property(URL));
         }
-        return variable.isEmpty() ? Optional.empty() : Optional.of(named("FLOTILLA_REGISTRY", variable));
+        return variable.isEmpty() ? null : new Choice("FLOTILLA_REGISTRY", variable);
     }
 
     /** Returns a client for URLs. Messages name their origin, an option or a property. */

@@ -24,6 +24,11 @@ public final class RegistryOptions {
             })
     private @Nullable String url;
 
+    /** Returns the confirmation for a loss in the registry that {@link #connect} opens. */
+    public Confirmation confirmation(BootstrapOption cluster) {
+        return new Confirmation(spec, () -> new Registries(spec, cluster.config(), cluster::warn).name(url, cluster));
+    }
+
     /** Returns a client of the named registry, or else of the cluster's own. */
     public RegistryClient connect(BootstrapOption cluster) {
         return new Registries(spec, cluster.config(), cluster::warn).connect(url, cluster);

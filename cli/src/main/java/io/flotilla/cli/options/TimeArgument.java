@@ -3,6 +3,7 @@ package io.flotilla.cli.options;
 import io.flotilla.client.TimeParser;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneId;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -11,6 +12,9 @@ import picocli.CommandLine.TypeConversionException;
 @NullMarked
 public record TimeArgument(Clock clock) implements ITypeConverter<Instant> {
     public static final String FORMS = TimeParser.FORMS;
+
+    /** In the zone in which commands read and show times. */
+    public static final Clock LOCAL = Clock.system(ZoneId.systemDefault());
 
     @Override
     public Instant convert(String text) {

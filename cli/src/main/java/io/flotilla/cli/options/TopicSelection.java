@@ -3,6 +3,7 @@ package io.flotilla.cli.options;
 import com.google.re2j.Pattern;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.List;
@@ -62,14 +63,16 @@ public final class TopicSelection {
     }
 
     /**
-     * Returns whether a destructive command may go on. Patterns need {@code --yes}; without it, this lists their matches.
+     * Returns whether a destructive command may go on, after its preview. Patterns need {@code --yes}; without it, this lists their matches.
      *
      * @param verb what the command does, such as {@code delete}
      */
-    public boolean confirm(List<String> topics, boolean yes, String verb) {
+    public boolean confirm(List<String> topics, Confirmation confirmation, Preview preview, boolean yes, String verb) {
         if (!regex || yes) {
+            confirmation.require(preview, yes);
             return true;
         }
+        confirmation.warn(preview);
         topics.forEach(spec.commandLine().getOut()::println);
         spec.commandLine()
                 .getErr()

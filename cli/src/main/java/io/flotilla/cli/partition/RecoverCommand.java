@@ -7,6 +7,7 @@ import io.flotilla.client.admin.ReplicaReports;
 import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.explain.Recovery;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.io.PrintWriter;
@@ -85,6 +86,11 @@ final class RecoverCommand implements Runnable {
                 });
                 return;
             }
+            cluster.confirmation(client)
+                    .warn(Preview.all(needed.stream()
+                            .map(recovery -> Preview.of("Partition " + recovery.name()
+                                    + " loses the records that only its lost replicas have."))
+                            .toList()));
             if (yes) {
                 carryOut(reports, needed);
             } else {

@@ -4,6 +4,7 @@ import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.schemas.client.RegistryClient;
 import java.util.Collections;
 import java.util.Set;
@@ -43,6 +44,7 @@ final class DeleteCommand extends RegistryCommand {
         Set<Integer> versions = version == null
                 ? registry.versions(subject, true)
                 : Set.of(registry.version(subject, version).version());
+        confirmation().warn(Preview.of("Records that use " + what + " can no longer be decoded."));
         if (!yes) {
             out().printf(
                             "This deletes %s of %s for good: %s. Records that use them can no longer be decoded.%n",

@@ -1,6 +1,7 @@
 package io.flotilla.cli.schema;
 
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.schemas.client.RegistryClient;
@@ -25,6 +26,10 @@ abstract class RegistryCommand implements Callable<Integer> {
 
     final RegistryClient connect() {
         return registry.connect(cluster);
+    }
+
+    final Confirmation confirmation() {
+        return registry.confirmation(cluster);
     }
 
     final PrintWriter out() {

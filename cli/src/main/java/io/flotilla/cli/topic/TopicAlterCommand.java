@@ -3,11 +3,11 @@ package io.flotilla.cli.topic;
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
-import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.SettingOptions;
+import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
-import io.flotilla.cli.output.Terminal;
 import io.flotilla.cli.partition.MoveCommand;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
@@ -15,10 +15,12 @@ import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.RetentionHolder;
+import io.flotilla.client.preview.Preview;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,8 +68,7 @@ final class TopicAlterCommand implements Runnable {
 
     @Option(
             names = "--yes",
-            description =
-                    "Do not ask before a shorter retention deletes records. With --regex, change the matches; without it they are only listed.")
+            description = Confirmation.HELP + " With --regex, change the matches; without it they are only listed.")
     private boolean yes;
 
     @Override
@@ -80,13 +81,14 @@ final class TopicAlterCommand implements Runnable {
         usage.requirePositive("--replication-factor", replicationFactor, Short.MAX_VALUE);
         try (KafkaClient client = cluster.connect()) {
             List<String> topics = selection.resolve(client);
-            if (!selection.confirm(topics, yes, "change")) {
+            Preview preview = new RetentionLoss(client, TimeArgument.LOCAL)
+                    .ofTopics(topics.stream().collect(Collectors.toMap(topic -> topic, topic -> settings.change())));
+            if (!selection.confirm(topics, cluster.confirmation(client), preview, yes, "change")) {
                 return;
             }
             Set<TopicPartition> moving = new LinkedHashSet<>();
             Bulk.forEach(spec, "topics", topics, topic -> {
                 TopicChange change = TopicChange.plan(client, topic, settings.change(), partitions, replicationFactor);
-                change.retentionLoss().ifPresent(this::confirm);
                 change.apply();
                 print(topic, change);
                 new HoldWarnings(client, topic, spec)
@@ -96,14 +98,6 @@ final class TopicAlterCommand implements Runnable {
             if (wait) {
                 MoveCommand.await(client, moving, spec.commandLine());
             }
-        }
-    }
-
-    private void confirm(RetentionLoss loss) {
-        if (yes || !Terminal.isPresent()) {
-            spec.commandLine().getErr().println("warning: " + loss.warning());
-        } else if (!Terminal.confirm(loss.warning() + " Continue?")) {
-            throw new CommandException("topic " + loss.topic() + " was not changed");
         }
     }
 

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.SettingOptions;
 import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
@@ -15,7 +16,9 @@ import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.RetentionHolder;
 import io.flotilla.client.mirror.Mirrors;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.tables.IcebergTable;
+import io.flotilla.client.topics.TopicDeletion;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.frame.ErrorCode;
@@ -224,16 +227,16 @@ public final class TopicCommand implements Runnable {
     void delete(
             @Mixin BootstrapOption cluster,
             @Mixin TopicSelection selection,
-            @Option(names = "--yes", description = "With --regex, delete the matches; without it they are only listed.")
+            @Option(
+                            names = "--yes",
+                            description = Confirmation.HELP
+                                    + " With --regex, delete the matches; without it they are only listed.")
                     boolean yes,
             @Option(names = "--force", description = "Delete a topic even if brokers use it themselves.")
                     boolean force) {
         try (KafkaClient client = cluster.connect()) {
             Topics topics = new Topics(client);
             List<String> names = selection.resolve(client);
-            if (!selection.confirm(names, yes, "delete")) {
-                return;
-            }
             for (String name : names) {
                 if (!force && topics.isInternal(name)) {
                     throw new CommandException(name + " is an internal topic, and deleting it erases "
@@ -242,6 +245,10 @@ public final class TopicCommand implements Runnable {
                                     : "state that brokers need")
                             + "\nnothing was deleted; add --force to delete it anyway");
                 }
+            }
+            Preview preview = TopicDeletion.preview(client, names);
+            if (!selection.confirm(names, cluster.confirmation(client), preview, yes, "delete")) {
+                return;
             }
             Bulk.forEach(spec, "topics", names, name -> {
                 topics.delete(name);

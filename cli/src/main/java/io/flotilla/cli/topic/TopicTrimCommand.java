@@ -1,6 +1,7 @@
 package io.flotilla.cli.topic;
 
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
@@ -51,6 +52,9 @@ final class TopicTrimCommand implements Runnable {
     @Option(names = "--partition", paramLabel = "N", split = ",", description = "Only these partitions.")
     private List<Integer> partitions = new ArrayList<>();
 
+    @Option(names = "--yes", description = Confirmation.HELP)
+    private boolean yes;
+
     @Option(names = "--dry-run", description = "Show what would be deleted, and change nothing.")
     private boolean dryRun;
 
@@ -67,6 +71,7 @@ final class TopicTrimCommand implements Runnable {
         try (KafkaClient client = cluster.connect()) {
             Trim trim = Trim.plan(client, new Topics(client).partitions(topic, partitions), position());
             new HoldWarnings(client, topic, spec).ofTrim(trim.steps());
+            cluster.confirmation(client).require(trim.preview(TimeArgument.LOCAL), yes || dryRun);
             if (!dryRun) {
                 trim.apply();
             }

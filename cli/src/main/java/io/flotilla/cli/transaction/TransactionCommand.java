@@ -2,6 +2,7 @@ package io.flotilla.cli.transaction;
 
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
+import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.PartitionName;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Table;
@@ -10,6 +11,7 @@ import io.flotilla.client.admin.Transactions;
 import io.flotilla.client.admin.Transactions.Open;
 import io.flotilla.client.admin.Transactions.Transaction;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -183,24 +186,27 @@ public final class TransactionCommand implements Runnable {
                             paramLabel = "N",
                             description = "Its first offset, as `flotilla transaction list --partition` shows it.")
                     @Nullable
-                    Long startOffset) {
+                    Long startOffset,
+            @Option(names = "--yes", description = Confirmation.HELP) boolean yes) {
         if (id != null && partition == null && startOffset == null) {
             try (KafkaClient client = cluster.connect()) {
-                abortOngoing(new Transactions(client), id);
+                abortOngoing(new Transactions(client), id, preview -> cluster.confirmation(client)
+                        .require(preview, yes));
             }
         } else if (id == null && partition != null && startOffset != null) {
             try (KafkaClient client = cluster.connect()) {
                 abortHanging(
                         new Transactions(client),
                         new TopicPartition(partition.topic(), partition.number()),
-                        startOffset);
+                        startOffset,
+                        preview -> cluster.confirmation(client).require(preview, yes));
             }
         } else {
             throw usage("Name either a transactional id, or --partition and --start-offset.");
         }
     }
 
-    private void abortOngoing(Transactions transactions, String id) {
+    private void abortOngoing(Transactions transactions, String id, Consumer<Preview> confirm) {
         Transaction found = find(transactions, id);
         if (!found.state().equals(Transactions.ONGOING)) {
             String why = found.isOpen()
@@ -208,12 +214,19 @@ public final class TransactionCommand implements Runnable {
                     : id + " has no open transaction";
             throw new CommandException(why + " (state " + found.state() + ")");
         }
+        confirm.accept(found.previewAbort());
+        // While the user decides, the producer may begin another transaction.
+        if (find(transactions, id).startTimeMs() != found.startTimeMs()) {
+            throw new CommandException(
+                    "nothing was changed: that transaction has ended, and " + id + " has begun another");
+        }
         transactions.fence(found);
         // The producer may have committed between the two requests.
         out().println("Fenced the producer of " + id + " and aborted what it had not committed.");
     }
 
-    private void abortHanging(Transactions transactions, TopicPartition partition, long startOffset) {
+    private void abortHanging(
+            Transactions transactions, TopicPartition partition, long startOffset, Consumer<Preview> confirm) {
         // A marker in one partition alone would tear a transaction that its coordinator goes on to commit.
         Transaction owner = transactions
                 .owner(partition, openAt(transactions, partition, startOffset).producerId())
@@ -224,6 +237,8 @@ public final class TransactionCommand implements Runnable {
                                     + " `flotilla transaction abort %3$s` aborts an ongoing one in all its partitions")
                             .formatted(startOffset, partition, owner.id(), owner.state()));
         }
+        confirm.accept(Preview.of("Consumers with read_committed skip the records of the transaction at offset "
+                + startOffset + " of " + partition + "."));
         // Asks the leader again: the transaction may have had no owner because it has just ended.
         transactions.writeAbortMarker(partition, openAt(transactions, partition, startOffset));
         out().println("Aborted the transaction at offset " + startOffset + " of " + partition + ".");

@@ -153,19 +153,6 @@ class DefinitionsFileTest {
     }
 
     @Test
-    void changesThatDeleteRecordsAreFlagged() {
-        assertThat(SettingValues.danger("retention.ms", "-1", "1000")).isPresent();
-        assertThat(SettingValues.danger("retention.bytes", "1000", "-1")).isEmpty();
-        assertThat(SettingValues.danger("retention.ms", "1000", null)).isPresent();
-        assertThat(SettingValues.danger("cleanup.policy", "compact", "compact,delete"))
-                .isPresent();
-        assertThat(SettingValues.danger("cleanup.policy", "compact,delete", "compact"))
-                .isEmpty();
-        assertThat(SettingValues.danger("remote.storage.enable", "true", null)).isPresent();
-        assertThat(SettingValues.danger("segment.ms", "1000", "1")).isEmpty();
-    }
-
-    @Test
     void aBrokersSpellingIsNoDifference() {
         assertThat(SettingValues.same("0.50", "0.5")).isTrue();
         assertThat(SettingValues.same("compact, delete", "delete,compact")).isTrue();

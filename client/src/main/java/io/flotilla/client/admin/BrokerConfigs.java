@@ -143,9 +143,9 @@ public final class BrokerConfigs {
     }
 
     /** Changes properties of one broker, or with null of all, including those that join later. */
-    public void alter(@Nullable Integer broker, Configs.Change change) {
+    public void alter(@Nullable Integer broker, Configs.Change change, boolean validateOnly) {
         if (broker == null) {
-            new Configs(client).alter(Configs.Resource.ALL_BROKERS, "", change);
+            new Configs(client).alter(Configs.Resource.ALL_BROKERS, "", change, validateOnly);
             return;
         }
         List<Integer> registered =
@@ -153,6 +153,6 @@ public final class BrokerConfigs {
         if (!registered.contains(broker)) {
             throw ClientException.fatal("there is no broker " + broker + "; the brokers are " + registered);
         }
-        new Configs(client).alter(Configs.Resource.BROKER, broker.toString(), change);
+        new Configs(client).alter(Configs.Resource.BROKER, broker.toString(), change, validateOnly);
     }
 }

@@ -94,7 +94,7 @@ public final class Configs {
                 .toList();
     }
 
-    List<DescribeConfigsResponse.Config> entries(Resource type, String name) {
+    private List<DescribeConfigsResponse.Config> entries(Resource type, String name) {
         DescribeConfigsRequest request = DescribeConfigsRequest.builder()
                 .includeSynonyms(type == Resource.TOPIC)
                 .resources(List.of(new DescribeConfigsRequest.Resource(type.code, name, null)))

@@ -112,7 +112,7 @@ public record RedundancyPlan(
         }
         // Last, because a cluster below format version 6 refuses only this.
         if (raisesDefault) {
-            new BrokerConfigs(client).alter(null, RAISE_DEFAULT);
+            new BrokerConfigs(client).alter(null, RAISE_DEFAULT, false);
         }
     }
 

@@ -4,128 +4,225 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.admin.RetentionChange.Limits;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
-import io.flotilla.wire.message.DescribeConfigsResponse.Config;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.MetadataResponse;
-import java.util.HashMap;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a topic's shorter retention would delete. It is an estimate: it counts offsets, takes records to be of equal size, and ignores that
- * brokers delete whole segments.
- *
- * @param total the records of the counted partitions
- * @param uncounted the partitions whose offsets or size no broker gave
+ * Predicts what a change of topics' or brokers' settings deletes at once. It is an estimate: it counts offsets, takes records to be of
+ * equal size, and ignores holds and that brokers delete whole segments. It waits for no leader, because a shorter retention is also the
+ * remedy for full disks. For one thread.
  */
 @NullMarked
-public record RetentionLoss(String topic, long records, long total, int uncounted) {
-    private static final String POLICY = "cleanup.policy";
-    private static final String MS = "retention.ms";
-    private static final String BYTES = "retention.bytes";
-    private static final List<String> NAMES = List.of(POLICY, MS, BYTES);
-    private static final long UNLIMITED = Long.MAX_VALUE;
+public final class RetentionLoss {
+    private final KafkaClient client;
+    private final Clock clock;
 
-    /** Returns nothing if the change, which the cluster has validated, deletes no record now. Failures are {@link ClientException}s. */
-    static Optional<RetentionLoss> of(KafkaClient client, MetadataResponse.Topic topic, Configs.Change change) {
-        if (NAMES.stream()
-                .noneMatch(
-                        name -> change.set().containsKey(name) || change.reset().contains(name))) {
-            return Optional.empty();
-        }
-        Map<String, String> before = new HashMap<>();
-        Map<String, String> after = new HashMap<>();
-        for (Config config : new Configs(client).entries(Configs.Resource.TOPIC, topic.name())) {
-            if (NAMES.contains(config.name())) {
-                before.put(config.name(), config.value());
-                after.put(config.name(), change.reset().contains(config.name()) ? defaultOf(config) : config.value());
+    /** The previews name times in the clock's zone. */
+    public RetentionLoss(KafkaClient client, Clock clock) {
+        this.client = client;
+        this.clock = clock;
+    }
+
+    /** Returns what changes do to topics' retention, by topic; nothing for a change of other settings. */
+    public SortedMap<String, RetentionChange> changes(Map<String, Configs.Change> byTopic) {
+        SortedMap<String, Configs.Change> relevant = new TreeMap<>(byTopic);
+        relevant.values().removeIf(change -> !RetentionSettings.mattersToTopics(change));
+        var settings = RetentionSettings.read(client, relevant.keySet());
+        SortedMap<String, RetentionChange> changes = new TreeMap<>();
+        relevant.forEach((topic, change) -> {
+            if (settings.containsKey(topic)) {
+                changes.put(topic, RetentionSettings.ofTopic(settings.get(topic), change));
             }
+        });
+        return changes;
+    }
+
+    /** Previews changes of settings, by topic. */
+    public Preview ofTopics(Map<String, Configs.Change> byTopic) {
+        return orUnknown(() -> count(changes(byTopic)));
+    }
+
+    /** Previews a change of one broker's properties, or with null of all brokers'. */
+    public Preview ofBrokers(@Nullable Integer broker, Configs.Change change) {
+        if (!RetentionSettings.mattersToBrokers(change)) {
+            return Preview.HARMLESS;
         }
-        after.putAll(change.set());
-        long ms = limit(after, MS) < limit(before, MS) ? limit(after, MS) : UNLIMITED;
-        long bytes = limit(after, BYTES) < limit(before, BYTES) ? limit(after, BYTES) : UNLIMITED;
-        return ms == UNLIMITED && bytes == UNLIMITED
-                ? Optional.empty()
-                : Optional.of(count(client, topic, ms, bytes)).filter(loss -> loss.records > 0 || loss.uncounted > 0);
+        return orUnknown(() -> {
+            List<RetentionChange> defaults =
+                    RetentionSettings.ofBrokers(client, change, broker != null)
+                            .orWarn("the preview")
+                            .entrySet()
+                            .stream()
+                            .filter(answer -> broker == null || broker.equals(answer.getKey()))
+                            .map(Map.Entry::getValue)
+                            .distinct()
+                            .toList();
+            return defaults.isEmpty()
+                    ? unknown("the present values are unknown")
+                    : Preview.all(defaults.stream().map(this::ofDefaults).toList());
+        });
     }
 
-    /** Returns one or two sentences for the user. */
-    public String warning() {
-        String counted = String.format(
-                Locale.ROOT, "The new retention deletes about %,d of %,d records in topic %s.", records, total, topic);
-        String rest = Amounts.count(uncounted, "partition") + " could not be counted.";
-        if (records == 0) {
-            return "The new retention may delete records in topic " + topic + ": " + rest;
+    /** A failed estimate must not block the change. */
+    private static Preview orUnknown(Supplier<Preview> estimate) {
+        try {
+            return estimate.get();
+        } catch (ClientException e) {
+            return unknown(String.valueOf(e.getMessage()));
         }
-        return uncounted == 0 ? counted : counted + " " + rest;
     }
 
-    /** The synonyms list the topic's value, and then the brokers' in the order in which they count. */
-    private static String defaultOf(Config config) {
-        return config.synonyms().stream()
-                .filter(synonym -> !synonym.name().equals(config.name()))
-                .findFirst()
-                .map(synonym -> switch (synonym.name()) {
-                    case "log.retention.hours" -> millis(TimeUnit.HOURS, synonym.value());
-                    case "log.retention.minutes" -> millis(TimeUnit.MINUTES, synonym.value());
-                    default -> synonym.value();
-                })
-                // Kafka lists no synonym for the built-in seven days.
-                .orElse(config.name().equals(MS) ? millis(TimeUnit.DAYS, "7") : config.value());
+    private static Preview unknown(String why) {
+        return Preview.of("The new settings may delete records, which could not be counted: " + why + ".");
     }
 
-    private static String millis(TimeUnit unit, String amount) {
-        return Long.toString(unit.toMillis(Long.parseLong(amount.trim())));
+    private Preview ofDefaults(RetentionChange defaults) {
+        List<Preview> parts = new ArrayList<>();
+        if (defaults.lowers(RetentionSettings.UNDO_MS)) {
+            parts.add(Preview.of("The object store drops the topics and records that were deleted over "
+                    + Amounts.duration(
+                            Duration.ofMillis(RetentionChange.limit(defaults.after(), RetentionSettings.UNDO_MS)))
+                    + " ago, so they cannot be restored."));
+        }
+        if (defaults.lowers(RetentionSettings.OFFSETS_MINUTES)) {
+            parts.add(Preview.of("Groups that have been idle for "
+                    + Amounts.count(
+                            RetentionChange.limit(defaults.after(), RetentionSettings.OFFSETS_MINUTES), "minute")
+                    + " lose their offsets, and may then skip records."));
+        }
+        if (!defaults.risks().isEmpty() || defaults.switchesOff(RetentionChange.PAUSED)) {
+            List<String> topics = new Topics(client)
+                    .list().stream()
+                            .filter(topic -> !topic.isInternal())
+                            .map(MetadataResponse.Topic::name)
+                            .toList();
+            SortedMap<String, RetentionChange> changes = new TreeMap<>();
+            RetentionSettings.read(client, topics)
+                    .forEach((topic, own) -> changes.put(topic, RetentionSettings.ofTopic(own, defaults)));
+            if (changes.size() < topics.size() || hidesTopics()) {
+                parts.add(unknown("this user may not describe every topic and its settings"));
+            }
+            parts.add(count(changes));
+        }
+        return Preview.all(parts);
     }
 
-    private static long limit(Map<String, String> settings, String name) {
-        long limit = Long.parseLong(settings.getOrDefault(name, "-1").trim());
-        return limit >= 0 && settings.getOrDefault(POLICY, "delete").contains("delete") ? limit : UNLIMITED;
+    /** Brokers silently leave out the topics that a user may not describe, but refuse such a name when asked for it. */
+    private boolean hidesTopics() {
+        return client.retrying(() -> client.metadata(List.of("probe-" + UUID.randomUUID()), false)).topics().stream()
+                .anyMatch(topic -> topic.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
     }
 
-    /** Waits for no leader, because a shorter retention is also the remedy for full disks. */
-    private static RetentionLoss count(KafkaClient client, MetadataResponse.Topic topic, long ms, long bytes) {
-        TopicDirectory directory = new TopicDirectory(List.of(topic));
-        Set<Integer> numbers =
-                directory.partitions().stream().map(TopicPartition::partition).collect(Collectors.toSet());
-        TopicDetails details = new Topics(client).details(topic, numbers, bytes != UNLIMITED);
+    private Preview count(SortedMap<String, RetentionChange> changes) {
+        changes.values().removeIf(change -> !change.mayDelete());
+        Map<Limits, List<MetadataResponse.Topic>> byLimits = new Topics(client)
+                .existing(changes.keySet()).stream()
+                        .collect(Collectors.groupingBy(topic -> Objects.requireNonNull(changes.get(topic.name()))
+                                .newLimits()));
+        SortedMap<String, Preview> previews = new TreeMap<>();
+        byLimits.forEach((limits, topics) -> {
+            for (Count count : count(topics, limits)) {
+                previews.put(count.topic, preview(count, Objects.requireNonNull(changes.get(count.topic))));
+            }
+        });
+        return Preview.all(List.copyOf(previews.values()));
+    }
+
+    /** @param uncounted the partitions whose offsets or size no broker gave; {@code total} lacks their records */
+    private record Count(String topic, long expired, long total, int uncounted) {}
+
+    private Preview preview(Count count, RetentionChange change) {
+        if (count.total == 0 && count.uncounted == 0) {
+            return Preview.HARMLESS;
+        }
+        Preview others = new Preview(List.of(), change.uncountedLosses(count.topic), List.of());
+        Limits limits = change.newLimits();
+        if (limits.equals(Limits.NONE) || (count.expired == 0 && count.uncounted == 0)) {
+            return others;
+        }
+        String loss = count.expired == 0
+                ? "Retention may delete records in topic " + count.topic + "."
+                : "Retention deletes about %s of %s records in topic %s."
+                        .formatted(Amounts.number(count.expired), Amounts.number(count.total), count.topic);
+        Preview preview = Preview.of(
+                count.uncounted == 0
+                        ? loss
+                        : loss + " " + Amounts.count(count.uncounted, "partition") + " could not be counted.");
+        if (count.expired == count.total && count.uncounted == 0) {
+            preview = preview.withAlarm("The change empties at least one topic.");
+        }
+        if (limits.ms() < clock.millis()) {
+            preview = preview.withNote("Records expire if they are older than "
+                    + Preview.describe(Duration.ofMillis(limits.ms()), clock) + ".");
+        }
+        return preview.and(others);
+    }
+
+    private List<Count> count(List<MetadataResponse.Topic> topics, Limits limits) {
+        TopicDirectory directory = new TopicDirectory(topics);
+        List<TopicDetails> details = new Topics(client).details(topics, limits.bytes() != RetentionChange.UNLIMITED);
         Set<TopicPartition> failed = new HashSet<>();
-        Map<TopicPartition, Long> firstKept = ms == UNLIMITED
+        Map<TopicPartition, Long> firstKept = limits.ms() == RetentionChange.UNLIMITED
                 ? Map.of()
                 : new Offsets(client)
                         .available(
                                 directory,
                                 directory.partitions(),
-                                Math.max(0, System.currentTimeMillis() - ms),
+                                Math.max(0, clock.millis() - limits.ms()),
                                 Isolation.READ_UNCOMMITTED,
                                 (partition, failure) -> failed.add(partition));
-        long records = 0;
+        return details.stream()
+                .map(topic -> count(topic, limits, firstKept, failed))
+                .toList();
+    }
+
+    private static Count count(
+            TopicDetails topic, Limits limits, Map<TopicPartition, Long> firstKept, Set<TopicPartition> failed) {
+        long expired = 0;
         long total = 0;
-        for (TopicDetails.Partition partition : details.partitions()) {
+        int uncounted = 0;
+        for (TopicDetails.Partition partition : topic.partitions()) {
             TopicPartition name = new TopicPartition(topic.name(), partition.number());
             Long start = partition.start();
             Long end = partition.end();
-            Long size = bytes == UNLIMITED ? Long.valueOf(0) : partition.totalBytes();
-            if (start == null || end == null || size == null || failed.contains(name)) {
-                failed.add(name);
+            if (start != null && start.equals(end)) {
                 continue;
             }
-            long tooOld = ms == UNLIMITED ? 0 : Math.min(end, firstKept.getOrDefault(name, end)) - start;
-            long tooMany = size <= bytes ? 0 : (long) Math.ceil((end - start) * (1 - (double) bytes / size));
-            records += Math.max(tooOld, tooMany);
+            Long size = limits.bytes() == RetentionChange.UNLIMITED ? Long.valueOf(0) : partition.totalBytes();
+            if (start == null || end == null || size == null || failed.contains(name)) {
+                uncounted++;
+                continue;
+            }
+            long tooOld = limits.ms() == RetentionChange.UNLIMITED
+                    ? 0
+                    : Math.min(end, firstKept.getOrDefault(name, end)) - start;
+            long tooMany =
+                    size <= limits.bytes() ? 0 : (long) Math.ceil((end - start) * (1 - (double) limits.bytes() / size));
+            expired += Math.max(tooOld, tooMany);
             total += end - start;
         }
-        return new RetentionLoss(topic.name(), records, total, failed.size());
+        return new Count(topic.name(), expired, total, uncounted);
     }
 }

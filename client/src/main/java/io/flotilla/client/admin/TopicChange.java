@@ -10,7 +10,6 @@ import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreatePartitionsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -67,16 +66,6 @@ public final class TopicChange {
     /** The new replicas of the partitions whose replication factor changes. */
     public SortedMap<TopicPartition, List<Integer>> moves() {
         return new TreeMap<>(moves);
-    }
-
-    /** Estimates what the new settings delete at once; empty if nothing. */
-    public Optional<RetentionLoss> retentionLoss() {
-        try {
-            return RetentionLoss.of(client, new Topics(client).describe(topic), settings);
-        } catch (ClientException e) {
-            // A failed estimate must not block the change.
-            return Optional.of(new RetentionLoss(topic, 0, 0, partitionsBefore));
-        }
     }
 
     /** Makes the change. The moves go on in the background. */

@@ -1,10 +1,12 @@
 package io.flotilla.client.admin;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerProbe;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.frame.ErrorCode;
@@ -63,6 +65,12 @@ public final class Transactions {
             int timeoutMs,
             long startTimeMs,
             List<TopicPartition> partitions) {
+        public Preview previewAbort() {
+            return Preview.of("Consumers with read_committed skip what the open transaction of %s has written to %s."
+                            .formatted(id, Amounts.count(partitions.size(), "partition")))
+                    .withNote("Its producer is fenced: the application gets an error, and must create a new producer.");
+        }
+
         /** Whether a transaction has begun, and not all of its markers are written. */
         public boolean isOpen() {
             return !ENDED.contains(state);

@@ -1,16 +1,20 @@
 package io.flotilla.client.admin;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
+import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,20 +24,22 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Trim {
     private final KafkaClient client;
+    private final Position before;
     private final SortedMap<TopicPartition, Step> steps = new TreeMap<>();
 
     /** A partition's first offset now and afterwards; the second is never lower. */
     public record Step(TopicPartition partition, long start, long newStart) {}
 
-    private Trim(KafkaClient client) {
+    private Trim(KafkaClient client, Position before) {
+        this.before = before;
         this.client = client;
     }
 
-    /** Plans to delete all records before a position. Fails for an offset beyond the end of a partition. */
+    /** Plans to delete all records before a position, in partitions of one topic. Fails for an offset beyond the end of a partition. */
     public static Trim plan(KafkaClient client, Collection<TopicPartition> partitions, Position before) {
         Offsets offsets = new Offsets(client);
         SortedMap<TopicPartition, Long> targets = offsets.at(partitions, before);
-        Trim trim = new Trim(client);
+        Trim trim = new Trim(client, before);
         offsets.at(partitions, new Position.Start())
                 .forEach((partition, start) -> trim.steps.put(
                         partition, new Step(partition, start, targets.merge(partition, start, Math::max))));
@@ -45,6 +51,26 @@ public final class Trim {
 
     public List<Step> steps() {
         return List.copyOf(steps.values());
+    }
+
+    /** Says what the trim deletes, with its time in the clock's zone. */
+    public Preview preview(Clock clock) {
+        Map<TopicPartition, Long> ends = new Offsets(client).at(steps.keySet(), new Position.End());
+        long deleted = 0;
+        long total = 0;
+        for (Step step : steps.values()) {
+            deleted += step.newStart() - step.start();
+            total += ends.getOrDefault(step.partition(), step.newStart()) - step.start();
+        }
+        if (deleted == 0) {
+            return Preview.HARMLESS.withTime(before, clock);
+        }
+        String where = Amounts.count(steps.size(), "partition") + " of topic "
+                + steps.firstKey().topic();
+        Preview preview = Preview.of("The trim deletes about %s of %s records in %s."
+                        .formatted(Amounts.number(deleted), Amounts.number(total), where))
+                .withTime(before, clock);
+        return deleted < total ? preview : preview.withAlarm("The trim empties " + where + ".");
     }
 
     /** Deletes the records for good. */

@@ -4,8 +4,10 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Position;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDirectory;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -94,8 +96,32 @@ public final class Seek {
                 .toList();
     }
 
+    /**
+     * Previews the records that the group skips. Reading records again is harmless, and so is a first offset.
+     *
+     * @param live whether the seek pauses the members
+     */
+    public Preview preview(boolean live) {
+        Map<TopicPartition, Long> starts = new Offsets(client).at(targets.keySet(), new Position.Start());
+        SortedMap<String, Long> skipped = new TreeMap<>();
+        for (Step step : steps()) {
+            Long offset = step.offset();
+            long next = offset == null ? step.newOffset() : Math.max(offset, starts.getOrDefault(step.partition(), 0L));
+            if (next < step.newOffset()) {
+                skipped.merge(step.partition().topic(), step.newOffset() - next, Long::sum);
+            }
+        }
+        List<Preview> parts = new ArrayList<>();
+        skipped.forEach((topic, records) -> parts.add(
+                Preview.of("Group " + group.id() + " skips " + Preview.records(records) + " of topic " + topic + ".")));
+        if (live) {
+            missingOffsets().map(Preview::of).ifPresent(parts::add);
+        }
+        return Preview.all(parts);
+    }
+
     /** Returns a warning if the pause of {@link #applyLive} may skip records in partitions that this seek does not move. */
-    public Optional<String> missingOffsets() {
+    private Optional<String> missingOffsets() {
         return group.missingOffsets(group.partitions().stream()
                 .filter(progress -> !targets.containsKey(progress.partition()))
                 .toList());

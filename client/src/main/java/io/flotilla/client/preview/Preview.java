@@ -1,10 +1,12 @@
 package io.flotilla.client.preview;
 
 import io.flotilla.client.Amounts;
+import io.flotilla.client.Position;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -52,17 +54,36 @@ public record Preview(List<String> alarms, List<String> losses, List<String> not
         return and(new Preview(List.of(), List.of(), List.of(note)));
     }
 
-    /** Adds the time that the user gave, in the clock's zone and with its age. A time in the future is an alarm. */
-    public Preview withTime(Instant time, Clock clock) {
+    /** Adds the time that the user gave, if any, in the clock's zone and with its age. A time in the future is an alarm. */
+    public Preview withTime(Position position, Clock clock) {
+        if (!(position instanceof Position.Time given)) {
+            return this;
+        }
+        Instant time = given.time();
         String understood = "The time is " + describe(time, clock) + ".";
         return time.isAfter(clock.instant()) ? withAlarm(understood) : withNote(understood);
     }
 
     /** Returns a text such as {@code 2026-03-01 12:00:00 Europe/Berlin (UTC+01:00), 6 d 3 h ago}. */
     public static String describe(Instant time, Clock clock) {
-        Duration age = Duration.between(time, clock.instant());
+        return describe(time, Duration.between(time, clock.instant()), clock);
+    }
+
+    /** Likewise, for the time that lies this far back. */
+    public static String describe(Duration age, Clock clock) {
+        return describe(clock.instant().minus(age).truncatedTo(ChronoUnit.MINUTES), age, clock);
+    }
+
+    private static String describe(Instant time, Duration age, Clock clock) {
         return TIME.format(time.atZone(clock.getZone())).replaceFirst(" (Z|(Etc/)?UTC) \\(.*", " UTC") + ", "
                 + Amounts.duration(age.abs()) + (age.isNegative() ? " in the future" : " ago");
+    }
+
+    /** Returns a text such as {@code about 1,200 records}. It takes offsets, of which markers and compacted records have some. */
+    public static String records(long offsets) {
+        return offsets == 0
+                ? "no records"
+                : "about " + Amounts.number(offsets) + (offsets == 1 ? " record" : " records");
     }
 
     /** Returns the first losses, the number of the others, and the notes. */

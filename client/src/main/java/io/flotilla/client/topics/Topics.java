@@ -140,6 +140,20 @@ public final class Topics {
                 .get(0);
     }
 
+    /** Those of these topics that exist and that the user may describe. */
+    public List<MetadataResponse.Topic> existing(Collection<String> names) {
+        return names.isEmpty()
+                ? List.of()
+                : client.retrying(() -> client.metadata(List.copyOf(names), false)).topics().stream()
+                        .filter(topic -> !topic.partitions().isEmpty())
+                        .toList();
+    }
+
+    /** Topics with all their offsets. Their sizes need {@code DESCRIBE} on the cluster. */
+    public List<TopicDetails> details(List<MetadataResponse.Topic> topics, boolean withSizes) {
+        return topics.isEmpty() ? List.of() : TopicInspector.inspect(client, topics, partition -> true, withSizes);
+    }
+
     /** All topics with their sizes, ordered by name. Leaves out offsets, which are costly for many partitions. */
     public List<TopicDetails> sizes() {
         return sizes(list());

@@ -6,6 +6,7 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.Seek;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Formats;
@@ -26,14 +27,14 @@ public final class SeekForm {
     private SeekForm() {}
 
     /** The form for a group; {@code preview} is null until the user has asked for one. */
-    public record Model(Group group, @Nullable Attempt<Preview> preview) {}
+    public record Model(Group group, @Nullable Attempt<Plan> preview) {}
 
     /**
      * What a seek would do.
      *
      * @param action the URL that does it
      */
-    public record Preview(List<Seek.Step> steps, String action) {
+    public record Plan(List<Seek.Step> steps, Preview loss, String action) {
         /** How far a step moves the group; zero where it has no offset yet. */
         public static long distance(Seek.Step step) {
             return step.offset() == null ? 0 : step.newOffset() - step.offset();
@@ -57,15 +58,15 @@ public final class SeekForm {
 
     private static Response form(Visit visit) {
         Group group = GroupPages.find(visit);
-        Attempt<Preview> preview = visit.text("to").isEmpty() ? null : Attempt.of(() -> preview(visit, group));
+        Attempt<Plan> preview = visit.text("to").isEmpty() ? null : Attempt.of(() -> preview(visit, group));
         return visit.page("groups/seek", new Model(group, preview));
     }
 
-    private static Preview preview(Visit visit, Group group) {
+    private static Plan preview(Visit visit, Group group) {
         Position to = Positions.position(visit, "to");
-        // An age such as 15m must still mean the previewed time when the user confirms.
-        String at = to instanceof Position.Time time ? time.time().toString() : visit.text("at");
-        return new Preview(plan(visit, group, to).steps(), visit.link("at", at, "page", ""));
+        Seek seek = plan(visit, group, to);
+        Preview loss = seek.preview(!group.members().isEmpty()).withTime(to, Positions.clock(visit));
+        return new Plan(seek.steps(), loss, visit.link("at", Positions.fixed(to, visit.text("at")), "page", ""));
     }
 
     private static Response apply(Visit visit) {

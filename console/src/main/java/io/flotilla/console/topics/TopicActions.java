@@ -2,19 +2,19 @@ package io.flotilla.console.topics;
 
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.client.Position;
-import io.flotilla.client.TimeParser;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.admin.TopicChange;
 import io.flotilla.client.admin.Trim;
+import io.flotilla.client.preview.Preview;
+import io.flotilla.client.topics.TopicDeletion;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
+import io.flotilla.console.web.Positions;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import io.flotilla.wire.message.MetadataResponse;
-import java.time.Clock;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -23,7 +23,7 @@ public final class TopicActions {
     private TopicActions() {}
 
     /** What the page shows. */
-    public record Model(MetadataResponse.Topic topic, TopicRules rules) {}
+    public record Model(MetadataResponse.Topic topic, TopicRules rules, Preview deletion) {}
 
     public static void addTo(Router router) {
         router.get("/topics/{topic}/manage", TopicActions::show);
@@ -34,7 +34,12 @@ public final class TopicActions {
 
     private static Response show(Visit visit) {
         MetadataResponse.Topic topic = describe(visit);
-        return visit.page("topics/manage", new Model(topic, TopicRules.of(visit, topic.name())));
+        return visit.page(
+                "topics/manage",
+                new Model(
+                        topic,
+                        TopicRules.of(visit, topic.name()),
+                        TopicDeletion.preview(visit.client(), List.of(topic.name()))));
     }
 
     private static MetadataResponse.Topic describe(Visit visit) {
@@ -63,11 +68,22 @@ public final class TopicActions {
 
     private static Response trim(Visit visit) {
         String topic = userTopic(visit);
-        visit.requireConfirmation(topic);
         List<Integer> only = visit.number("partition", 0, Integer.MAX_VALUE).stream()
                 .mapToObj(Math::toIntExact)
                 .toList();
-        Trim trim = Trim.plan(visit.client(), new Topics(visit.client()).partitions(topic, only), position(visit));
+        Position before = position(visit);
+        Trim trim = Trim.plan(visit.client(), new Topics(visit.client()).partitions(topic, only), before);
+        if (visit.text("confirm").isEmpty()) {
+            Map<String, String> fields = Map.of(
+                    "records", visit.text("records"),
+                    "before", Positions.fixed(before, visit.text("before")),
+                    "partition", visit.text("partition"));
+            Preview preview = trim.preview(Positions.clock(visit));
+            return visit.page(
+                    "topics/question",
+                    new Question(topic, "Trim this topic?", "Delete records", "/manage", preview, fields));
+        }
+        visit.requireConfirmation(topic);
         trim.apply();
         long offsets = trim.steps().stream()
                 .mapToLong(step -> step.newStart() - step.start())
@@ -85,17 +101,9 @@ public final class TopicActions {
             case "all" -> new Position.End();
             case "offset" ->
                 new Position.Offset(visit.number("before", 0, Long.MAX_VALUE).orElseThrow());
-            case "time" -> new Position.Time(time(before));
+            case "time" -> Positions.time(visit, before);
             default -> throw Refusal.badInput("Choose which records to delete: time, offset or all.");
         };
-    }
-
-    private static Instant time(String text) {
-        try {
-            return new TimeParser(Clock.systemUTC()).parse(text);
-        } catch (IllegalArgumentException e) {
-            throw Refusal.badInput(Formats.sentence(String.valueOf(e.getMessage())));
-        }
     }
 
     private static Response delete(Visit visit) {

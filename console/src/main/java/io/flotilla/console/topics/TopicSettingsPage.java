@@ -10,9 +10,11 @@ import io.flotilla.client.SettingUnits;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.admin.TopicChange;
+import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Part;
+import io.flotilla.console.web.Positions;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
@@ -20,7 +22,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Shows and changes a topic's settings. */
@@ -48,9 +49,6 @@ public final class TopicSettingsPage {
 
     /** The settings of a topic, its own first. */
     public record Model(String topic, Part<List<Row>> rows) {}
-
-    /** A change that deletes records, and waits for the user's confirmation. */
-    public record Question(String name, String value, boolean reset, RetentionLoss loss) {}
 
     public static void addTo(Router router) {
         router.get("/topics/{topic}/settings", TopicSettingsPage::show);
@@ -101,9 +99,13 @@ public final class TopicSettingsPage {
                 : new Configs.Change(Map.of(name, plain(name, value)), List.of());
         TopicChange planned = TopicChange.plan(visit.client(), topic, change, null, null);
         if (visit.text("confirm").isEmpty()) {
-            Optional<RetentionLoss> loss = planned.retentionLoss();
-            if (loss.isPresent()) {
-                return visit.page("topics/retention", new Question(name, value, reset, loss.get()));
+            Preview preview = new RetentionLoss(visit.client(), Positions.clock(visit)).ofTopics(Map.of(topic, change));
+            if (!preview.isHarmless()) {
+                String title = "Set " + name + " to " + (reset ? "its default" : value) + "?";
+                Map<String, String> fields = Map.of("name", name, "value", value, "reset", visit.text("reset"));
+                return visit.page(
+                        "topics/question",
+                        new Question(topic, title, "Save and delete records", "/settings", preview, fields));
             }
         } else {
             visit.requireConfirmation(topic);

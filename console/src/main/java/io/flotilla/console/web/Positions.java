@@ -52,6 +52,21 @@ public final class Positions {
                         .formatted(text, count - 1));
     }
 
+    /** Reads a time in the zone that the field {@code zone} names, or else in UTC. */
+    public static Position time(Visit visit, String text) {
+        return time(text, visit.text("zone"));
+    }
+
+    /** Returns a clock in that zone. */
+    public static Clock clock(Visit visit) {
+        return visit.text("zone").isEmpty() ? Clock.systemUTC() : clockIn(visit.text("zone"));
+    }
+
+    /** Returns what a confirmation must send for a typed position: an age such as 15m must still mean the previewed time. */
+    public static String fixed(Position position, String typed) {
+        return position instanceof Position.Time time ? time.time().toString() : typed;
+    }
+
     private static Position offset(String text) {
         String digits = text.replace(",", "");
         if (!digits.matches("\\d{1,18}")) {

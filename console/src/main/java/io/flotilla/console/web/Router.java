@@ -34,8 +34,17 @@ public final class Router {
 
     /** Returns the paths that {@link #get} has added. */
     public List<String> pages() {
+        return paths("GET");
+    }
+
+    /** Returns the paths that {@link #post} has added. */
+    public List<String> actions() {
+        return paths("POST");
+    }
+
+    private List<String> paths(String method) {
         return routes.stream()
-                .filter(route -> route.method().equals("GET"))
+                .filter(route -> route.method().equals(method))
                 .map(route -> route.pattern().size() == 1 ? "/" : String.join("/", route.pattern()))
                 .toList();
     }

@@ -48,6 +48,21 @@ export async function request(url, options = {}) {
 
 const parse = html => new DOMParser().parseFromString(html, "text/html");
 
+// Times
+
+export const inUtc = () => localStorage.getItem("times") === "utc";
+export const zone = () => (inUtc() ? "UTC" : Intl.DateTimeFormat().resolvedOptions().timeZone);
+
+/** Makes the forms take times in the zone in which the console lists records. */
+export function askInShownZone() {
+  for (const field of document.querySelectorAll("input[name=zone]")) field.value = zone();
+  const label = document.getElementById("at-zone");
+  if (label) label.textContent = zone();
+}
+
+// The time in a link keeps the zone in which it was written.
+if (!["from", "to"].some(choice => new URLSearchParams(location.search).get(choice) === "time")) askInShownZone();
+
 // Forms
 
 document.addEventListener("input", ({target}) => {

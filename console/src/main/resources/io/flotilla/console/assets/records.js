@@ -1,6 +1,6 @@
 // What the pages about records share: local time, copying, and the arrow keys in the table.
 
-import {request, send} from "./console.js";
+import {askInShownZone, inUtc, request, send, zone} from "./console.js";
 
 /** Loads a page of records. Returns null if the browser leaves, and throws an error whose message is for the user. */
 export async function load(url) {
@@ -14,8 +14,6 @@ export async function load(url) {
 // Times
 
 const utcButton = document.getElementById("utc");
-const inUtc = () => localStorage.getItem("times") === "utc";
-const zone = () => (inUtc() ? "UTC" : Intl.DateTimeFormat().resolvedOptions().timeZone);
 const clock = date => date.toISOString().replace("T", " ").slice(0, -1);
 
 function offset(minutes) {
@@ -41,20 +39,12 @@ export function showTimes() {
   }
 }
 
-/** Makes the field "From a time" take times as the table shows them. */
-function askInShownZone() {
-  const label = document.getElementById("at-zone");
-  if (label) label.textContent = document.querySelector("[name=zone]").value = zone();
-}
-
 utcButton?.addEventListener("click", () => {
   localStorage.setItem("times", inUtc() ? "local" : "utc");
   showTimes();
   askInShownZone();
 });
 showTimes();
-// The time in a link keeps the zone in which it was written.
-if (new URLSearchParams(location.search).get("from") !== "time") askInShownZone();
 
 // Copying
 

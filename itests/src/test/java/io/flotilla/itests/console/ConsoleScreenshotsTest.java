@@ -319,7 +319,7 @@ class ConsoleScreenshotsTest {
         browser.open(console + "/transactions");
         browser.click("checkout");
         browser.click("Abort");
-        browser.awaitText("skip its records in 1 partition: orders-0");
+        browser.awaitText("has written to 1 partition");
         producer.commitTransaction();
         producer.beginTransaction();
         producer.send(new ProducerRecord<>("orders", 1, "order-5", "later")).get();

@@ -20,7 +20,8 @@ public final class StateTopics {
     /** What Kafka Streams appends to an application's id. */
     private static final Pattern STREAMS_SUFFIX = Pattern.compile("-.+-(changelog|" + REPARTITION + ")");
 
-    private static final Pattern REPARTITION_SUFFIX = Pattern.compile("-.+-(" + REPARTITION + ")");
+    private static final Pattern CHANGELOG_TOPIC = Pattern.compile(".+-.+-changelog");
+    private static final Pattern REPARTITION_TOPIC = Pattern.compile(".+-(" + REPARTITION + ")");
 
     private static final Pattern MIRROR_MAKER_TOPIC = Pattern.compile("(mm2-.+|.+\\.checkpoints)\\.internal");
 
@@ -36,7 +37,7 @@ public final class StateTopics {
         SortedMap<String, String> owners = new TreeMap<>();
         connectTopics(topics).forEach(name -> owners.put(name.group(), "Kafka Connect"));
         for (String topic : topics) {
-            if (endsWith(topic, STREAMS_SUFFIX)) {
+            if (CHANGELOG_TOPIC.matcher(topic).matches() || isPurgedByStreams(topic)) {
                 owners.put(topic, "Kafka Streams");
             } else if (MIRROR_MAKER_TOPIC.matcher(topic).matches()) {
                 owners.put(topic, "MirrorMaker");
@@ -51,13 +52,7 @@ public final class StateTopics {
 
     /** Whether Kafka Streams deletes a topic's records itself, once it has processed them. It gives such topics endless retention. */
     public static boolean isPurgedByStreams(String topic) {
-        return endsWith(topic, REPARTITION_SUFFIX);
-    }
-
-    private static boolean endsWith(String topic, Pattern suffix) {
-        int afterShortestId = topic.indexOf('-', 1);
-        return afterShortestId > 0
-                && suffix.matcher(topic.substring(afterShortestId)).matches();
+        return REPARTITION_TOPIC.matcher(topic).matches();
     }
 
     /** Returns the Streams group that owns a topic. The longest id wins, so {@code billing} does not get the state of {@code billing-v2}. */

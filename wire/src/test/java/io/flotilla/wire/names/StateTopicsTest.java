@@ -32,6 +32,7 @@ class StateTopicsTest {
         "app-join-subscription-response-topic, true, true",
         "app-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic, true, true",
         "app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic, true, true",
+        "orders-repartition, true, true",
         "mm2-offset-syncs.west.internal, true, false",
         "product-changelog, false, false",
         "app-totals-changelog-copy, false, false",

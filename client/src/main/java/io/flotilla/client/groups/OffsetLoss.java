@@ -1,0 +1,60 @@
+package io.flotilla.client.groups;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.ClientException;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.preview.Preview;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Previews the deletion and the pause of groups, after which they may skip records. {@link Seek} previews itself. */
+@NullMarked
+public final class OffsetLoss {
+    /** Describing a group takes several requests. */
+    private static final int MAX_DESCRIBED = 20;
+
+    private OffsetLoss() {}
+
+    /** Leaves out the groups that do not exist. Of many groups, it gives only the number. */
+    public static Preview ofDeletion(KafkaClient client, List<String> ids) {
+        if (ids.size() > MAX_DESCRIBED) {
+            return deletion(ids.size() + " groups are deleted with their offsets.");
+        }
+        return Preview.all(ids.stream().map(id -> ofDeletion(client, id)).toList());
+    }
+
+    private static Preview ofDeletion(KafkaClient client, String id) {
+        try {
+            return new Groups(client).find(id).map(OffsetLoss::ofDeletion).orElse(Preview.HARMLESS);
+        } catch (ClientException e) {
+            // The deletion reports the failure if it meets it too.
+            return deletion("Group " + id + " is deleted with its offsets, which could not be read.");
+        }
+    }
+
+    /** Harmless for a group without offsets, and for one with members, which brokers refuse to delete. */
+    public static Preview ofDeletion(Group group) {
+        long offsets = group.partitions().stream()
+                .filter(progress -> progress.offset() != null)
+                .count();
+        if (offsets == 0 || !group.members().isEmpty()) {
+            return Preview.HARMLESS;
+        }
+        Long lag = group.lag();
+        return deletion("Group %s is deleted with its offsets in %s%s."
+                .formatted(
+                        group.id(),
+                        Amounts.count(offsets, "partition"),
+                        lag == null ? "" : ", where it has " + Preview.records(lag) + " left to read"));
+    }
+
+    private static Preview deletion(String loss) {
+        return Preview.of(loss)
+                .withNote("Members that join later start as a new group, and so skip or repeat records.");
+    }
+
+    /** Harmless if the group has an offset in each of its partitions. */
+    public static Preview ofPause(Group group) {
+        return group.missingOffsets(group.partitions()).map(Preview::of).orElse(Preview.HARMLESS);
+    }
+}
