@@ -11,6 +11,7 @@
       <div class="fields">
         <label>Key <input name="key" placeholder="None" autocomplete="off" autocapitalize="off"></label>
         <label>Partition <input name="partition" type="number" min="0" max="${model.partitions() - 1}" placeholder="Chosen by the key"></label>
+        @template.records.partitioner()
       </div>
       @template.records.encoding(label = "Key", name = "key", choices = model.encodings().key())
       <label>Value <textarea name="value" rows="10" spellcheck="false" autofocus></textarea></label>

@@ -20,6 +20,7 @@
       <div class="fields">
         <label>To topic <input name="to" value="${topic}" required autocomplete="off" autocapitalize="off"></label>
         <label>Partition <input name="toPartition" type="number" min="0"><small>Empty: the same one in this topic, and by the key in another.</small></label>
+        @template.records.partitioner()
       </div>
       @template.records.field(label = "Key", name = "key", bytes = model.key(), rows = 1)
       @template.records.encoding(label = "Key", name = "key", choices = model.encodings().key(), copy = true)

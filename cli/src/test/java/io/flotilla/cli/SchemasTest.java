@@ -18,6 +18,7 @@ import io.flotilla.schemas.client.RegistryUrls;
 import io.flotilla.schemas.client.SchemaImport;
 import io.flotilla.schemas.client.Transport;
 import io.flotilla.schemas.model.SchemaId;
+import io.flotilla.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -162,6 +163,22 @@ class SchemasTest {
         assertThat(run("schema list a/b --deleted").ok()).containsPattern("1 .*true\n2 .*false");
         run("schema delete a/b --permanent --yes").ok();
         assertThat(run("schema list --deleted").ok()).doesNotContain("a/b");
+    }
+
+    @Test
+    void aUserWhoMayOnlyWriteProducesWithoutTheChecksThatNeedRights() throws IOException {
+        run("topic create dropbox --partitions 6").ok();
+        pipe("a:1\nb:1\nc:1\n", "produce dropbox -k : --partitioner librdkafka").ok();
+        run("acl create --user alice --topic dropbox --operation write").ok();
+        Path alice = Files.writeString(
+                dir.resolve("writer.properties"),
+                Files.readString(admin).replace("admin", "alice").replace("secret", "wonder"));
+        Await.until("alice may write", () -> as(alice, "", "produce dropbox").code() == 0);
+
+        assertThat(as(alice, "a:\n", "produce dropbox -k : -Z").err()).isEqualTo("Wrote 1 record to dropbox\n");
+        assertThat(as(alice, "{\"value\": 1, \"timestamp\": 5}", "produce dropbox --json")
+                        .err())
+                .contains("default retention", "Wrote 1");
     }
 
     @Test

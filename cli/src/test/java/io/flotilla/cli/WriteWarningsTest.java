@@ -132,10 +132,22 @@ class WriteWarningsTest {
                 .doesNotContain("warning");
         assertThat(ok(keys, "produce users -k : -Z --partitioner librdkafka").err())
                 .doesNotContain("warning");
+        assertThat(tombstoneInConsole("librdkafka"))
+                .contains("Produced a record")
+                .doesNotContain("Warning:");
         assertThat(read("users", " -f %p/%k\\n").lines().distinct()).hasSize(60);
         assertThat(ok(keys, "produce users -k : -Z").err())
                 .containsOnlyOnce("warning")
                 .contains("--partitioner librdkafka");
+        assertThat(tombstoneInConsole("java")).contains("choose the partitioner librdkafka");
+    }
+
+    private static String tombstoneInConsole(String partitioner) {
+        String next = visitor.submit("/topics/users/records", "key=user-1&tombstone=1&partitioner=" + partitioner)
+                .headers()
+                .firstValue("location")
+                .orElseThrow();
+        return visitor.get(next).body();
     }
 
     @Test

@@ -3,7 +3,9 @@ package io.flotilla.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.broker.http.server.Response;
+import io.flotilla.client.records.KeySample;
 import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.Producer;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.schemas.RegistryAccess;
@@ -43,11 +45,28 @@ public final class ProduceForm {
     }
 
     static Response produce(Visit visit, String topic, NewRecord record) {
+        Partitioning partitioning = partitioning(visit);
+        // Before the write, which would be part of the sample.
+        KeySample sample = record.key() == null || record.partition() != null
+                ? KeySample.EMPTY
+                : KeySample.of(visit.client(), topic);
+        String warning = sample.warning(partitioning, record.value() == null, "choose the partitioner")
+                .map(text -> " Warning: " + text + ".")
+                .orElse("");
         try (Producer producer = new Producer(visit.client(), topic, ACKS_ALL, Compression.NONE)) {
+            producer.partitionBy(partitioning);
             producer.add(record);
             producer.flush();
         }
-        return visit.done(Links.topic(topic) + "/records", "Produced a record to " + topic + ".");
+        return visit.done(Links.topic(topic) + "/records", "Produced a record to " + topic + "." + warning);
+    }
+
+    private static Partitioning partitioning(Visit visit) {
+        String name = visit.text("partitioner");
+        return name.isEmpty()
+                ? Partitioning.JAVA
+                : Partitioning.named(name)
+                        .orElseThrow(() -> Refusal.badInput("'partitioner' must be java or librdkafka."));
     }
 
     private static NewRecord record(Visit visit, RegistryAccess registry) {
