@@ -1,12 +1,13 @@
 package io.flotilla.schemas.avro;
 
 import com.fasterxml.jackson.databind.node.JsonNodeType;
+import io.flotilla.schemas.model.Timestamp;
 import java.math.BigDecimal;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import org.apache.avro.LogicalType;
@@ -92,10 +93,10 @@ final class LogicalValues {
         Instant instant;
         if (name.startsWith("time-")) {
             instant = LocalTime.parse(text).atDate(LocalDate.EPOCH).toInstant(ZoneOffset.UTC);
+        } else if (Timestamp.hasOffset(text) != name.startsWith("local-")) {
+            instant = Timestamp.parse(text).instant();
         } else {
-            instant = name.startsWith("local-")
-                    ? LocalDateTime.parse(text).toInstant(ZoneOffset.UTC)
-                    : OffsetDateTime.parse(text).toInstant();
+            throw new DateTimeException("a timestamp needs an offset, and a local one has none");
         }
         return BigDecimal.valueOf(instant.getEpochSecond())
                 .add(BigDecimal.valueOf(instant.getNano(), 9))

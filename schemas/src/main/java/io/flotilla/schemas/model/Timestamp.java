@@ -41,6 +41,12 @@ public record Timestamp(Instant instant, boolean utc) {
                 written != null && offset.equals(ZoneOffset.UTC) && parts.group("zone") == null);
     }
 
+    /** Whether a text is a date and time with its offset from UTC. */
+    public static boolean hasOffset(String text) {
+        Matcher parts = TEXT.matcher(text);
+        return parts.matches() && parts.group("offset") != null;
+    }
+
     static Timestamp sinceEpoch(long amount, ChronoUnit unit) {
         return new Timestamp(Instant.EPOCH.plus(amount, unit), true);
     }

@@ -112,6 +112,9 @@ class AvroSchemaTest {
             'float' | -0.0 | -0.0
             ['null',{'type':'map','values':'int'}] | {'map':{'map':1}} | {'map':{'map':1}}
             {'type':'long','logicalType':'timestamp-micros'} | -1 | '1969-12-31T23:59:59.999999Z'
+            {'type':'long','logicalType':'timestamp-millis'} | '2026-03-01 12:00:00Z' | '2026-03-01T12:00:00Z'
+            {'type':'long','logicalType':'timestamp-millis'} | '2026-03-01 13:00:00,300 +0100' | '2026-03-01T12:00:00.300Z'
+            {'type':'long','logicalType':'local-timestamp-millis'} | '2026-03-01 12:00:00' | '2026-03-01T12:00:00'
             {'type':'int','logicalType':'date'} | 1 | '1970-01-02'
             {'type':'int','logicalType':'time-millis'} | -5 | -5
             {'type':'fixed','name':'D','size':8,'logicalType':'decimal','precision':9,'scale':2} | '-1.5' | -1.50
