@@ -99,7 +99,7 @@ public final class Visit implements AutoCloseable {
                 return new Named(null);
             }
         };
-        return Optional.ofNullable(memory().cached("cluster", Named.class, CLUSTER_NAME_MAX_AGE, query)
+        return Optional.ofNullable(memory().cached("cluster name", Named.class, CLUSTER_NAME_MAX_AGE, query)
                 .cluster());
     }
 
