@@ -108,10 +108,11 @@ if action == "write":
 else:
     consumer = Consumer(kafka | {"group.id": owner, "enable.auto.commit": False})
     consumer.assign([TopicPartition(topic, 0, OFFSET_BEGINNING) for topic in topics])
-    for _ in range(2 * len(topics)):
+    for _ in range(sum(consumer.get_watermark_offsets(TopicPartition(topic, 0), 60)[1] for topic in topics)):
         record = consumer.poll(60)
         assert record is not None and not record.error(), record and record.error()
         context = SerializationContext(record.topic(), MessageField.VALUE, record.headers())
         order = deserialize(record.topic(), record.value(), context)
-        print(record.topic(), order["item"], order["quantity"], order["price"]["cents"])
+        # Protobuf leaves out default values.
+        print(record.topic(), order.get("item", ""), order.get("quantity", 0), order["price"].get("cents", 0))
     consumer.close()

@@ -146,6 +146,7 @@ class ConsoleEncodingTest {
         assertThat(record("headed", 2).path("valueDecoded").path("item").asText())
                 .isEqualTo("oar");
         assertThat(record("headed", 2).path("headers")).isEmpty();
+        refused(republish("headed", 1, "headed", "keep", "headers", "valueAs", "text", "value", "oar"), 400, "not fit");
     }
 
     @ParameterizedTest

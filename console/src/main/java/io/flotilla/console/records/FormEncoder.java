@@ -42,12 +42,17 @@ final class FormEncoder {
         return List.copyOf(headers);
     }
 
-    /** Takes the bytes for JSON if the topic has a subject. Null, and bytes that are encoded already, stay as they are. */
+    /** Takes the bytes for JSON if the topic has a subject. Null stays null. */
     byte @Nullable [] encode(boolean isKey, byte @Nullable [] bytes) {
-        if (bytes == null || isRaw(isKey) || isEncoded(isKey, bytes)) {
+        if (bytes == null || isRaw(isKey)) {
             return bytes;
         }
         return newest(isKey).map(encoder -> encode(isKey, bytes, encoder, null)).orElse(bytes);
+    }
+
+    /** Like {@link #encode(boolean, byte[])} for bytes that were not typed as text, and so may be encoded already. */
+    byte @Nullable [] encodeBinary(boolean isKey, byte @Nullable [] bytes) {
+        return bytes != null && isEncoded(isKey, bytes) ? bytes : encode(isKey, bytes);
     }
 
     /**

@@ -140,11 +140,14 @@ public final class RepublishForm {
     private static byte @Nullable [] part(Visit visit, FormEncoder encoder, Supplier<Record> source, boolean isKey) {
         String name = isKey ? "key" : "value";
         if (visit.texts("keep").contains(name)) {
-            return encoder.encode(
+            return encoder.encodeBinary(
                     isKey, array(isKey ? source.get().key() : source.get().value()));
         }
         Editable typed = new Editable(visit.text(name + "As"), visit.text(name));
         byte[] bytes = typed.bytes();
+        if (typed.notation().equals("hex")) {
+            return encoder.encodeBinary(isKey, bytes);
+        }
         return bytes != null && typed.notation().equals(Editable.DECODED)
                 ? encoder.encodeEdited(isKey, bytes, source.get())
                 : encoder.encode(isKey, bytes);

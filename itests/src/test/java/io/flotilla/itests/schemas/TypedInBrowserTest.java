@@ -96,7 +96,6 @@ class TypedInBrowserTest {
         browser.click("Produce");
         assertThat(browser.find(".form-error").getText()).contains("quantity", topic + "-value");
         assertThat(value()).isEqualTo(TYPED.formatted("\"many\""));
-        screenshots.take(topic + "-refused");
         browser.type("value", TYPED.formatted(7));
         browser.submit("Produce");
 
@@ -122,6 +121,7 @@ class TypedInBrowserTest {
         browser.open(console + "/topics/raw/records/new");
         browser.type("value", "{\"item\":\"<b>oar</b>\",\"price\":{\"cents\":99},\"paid\":[true]}");
         browser.choose("valueEncoding", "Not encoded: write it as it is");
+        screenshots.take("produce");
         browser.submit("Produce");
         assertThat(browser.find("summary.line").getText()).contains("Not encoded");
         assertThat(browser.driver().getTitle())
