@@ -1,5 +1,6 @@
 package io.flotilla.client.preview;
 
+import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.MetadataResponse;
@@ -15,9 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param address the one that the user gave, or else a broker's
  */
 public record ClusterName(@Nullable String profile, String id, String address) {
-    /** Asks the cluster for its id, and takes the address of its lowest broker. Failures are {@code ClientException}s. */
+    /** Asks the cluster for its id, and takes the address of its lowest broker. It never fails: a cluster without metadata needs a name for its recovery. */
     public static ClusterName of(KafkaClient client) {
-        MetadataResponse cluster = client.retrying(() -> client.metadata(List.of(), false));
+        MetadataResponse cluster;
+        try {
+            cluster = client.metadata(List.of(), false);
+        } catch (ClientException e) {
+            return new ClusterName(null, "unknown", "an unknown address");
+        }
         String address = cluster.brokers().stream()
                 .min(Comparator.comparingInt(MetadataResponse.Broker::nodeId))
                 .map(broker -> new HostPort(broker.host(), broker.port()).toString())
