@@ -5,7 +5,7 @@
 @param Visit visit
 @param TopicPage.Model model
 !{TopicDetails topic = model.topic(); boolean linked = visit.may().onCluster(Operation.DESCRIBE);}
-@template.topics.frame(visit = visit, topic = topic.name(), content = @`
+@template.topics.frame(visit = visit, topic = topic.name(), head = @`<link rel="stylesheet" href="/assets/topics.css">`, content = @`
   <div class="stack" id="topic" data-live="3000">
     @if(model.mirror() != null)
       <p class="notice info">
@@ -39,6 +39,24 @@
       <div><dt>Retention</dt><dd>${model.rules().retention()}</dd></div>
       @if(model.offsets() != null)<div><dt>Offsets in use</dt><dd>${Formats.number(model.offsets())}</dd></div>@endif
     </dl>
+    <section class="card">
+      <header><h2>Who uses it</h2>@if(!model.usage().isMissing())<span class="muted">${model.usage().get().verdict()}</span>@endif</header>
+      @template.ui.missing(what = "the writers and readers", part = model.usage())
+      @if(!model.usage().isMissing())
+        !{UsagePicture usage = model.usage().get();}
+        @if(!usage.isEmpty())
+          <div class="usage">
+            @template.topics.usage(picture = usage, writers = true)
+            <div class="hub" aria-hidden="true">${topic.name()}</div>
+            @template.topics.usage(picture = usage, writers = false)
+          </div>
+        @endif
+        @for(UsagePicture.Box box : usage.troubled())
+          <p class="notice warn"><strong><bdi>${box.name()}</bdi>:</strong> ${box.problem()}.</p>
+        @endfor
+        <p class="body muted">${usage.coverage()} For skew and hot keys, run <code>flotilla topic explain ${topic.name()}</code>.</p>
+      @endif
+    </section>
     <section class="card">
       <header><h2>Partitions</h2>@if(linked)<span class="muted">Open one to see its Raft group.</span>@endif</header>
       <div class="table"><table class="cards">

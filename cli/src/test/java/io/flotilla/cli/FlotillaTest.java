@@ -17,7 +17,7 @@ class FlotillaTest extends CommandFixture {
     @CsvSource(delimiter = '|', textBlock = """
             ''                                       | Name a command.
             topik list                               | Did you mean: flotilla topic?
-            topic                                    | Say what to do: create, list, describe, alter, trim, delete, restore, verify-remote or verify-table.
+            topic                                    | Say what to do: create, list, describe, explain, alter, trim, delete, restore, verify-remote or verify-table.
             topic create                             | Missing required parameter: 'TOPIC'
             topic create t --partitions 0            | --partitions must be 1 to 2147483647, but was 0
             topic create t --partitions many         | 'many' is not a whole number; write it in digits, such as 3

@@ -6,6 +6,7 @@ import io.flotilla.broker.api.data.NearestReplica;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.api.data.WaitingFetches;
 import io.flotilla.broker.clients.ConnectionUsage;
+import io.flotilla.broker.clients.TopicUsage;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.memory.MemoryPool;
@@ -49,6 +50,7 @@ public final class TestClient {
     private boolean memoryExhausted;
     private Groups groups = Groups.NONE;
     private Permissions permissions = Permissions.ALL;
+    private ConnectionUsage usage = ConnectionUsage.NONE;
     /** The delays that fetches have asked for, in milliseconds. */
     public final List<Integer> responseDelays = new ArrayList<>();
 
@@ -68,6 +70,11 @@ public final class TestClient {
             responseDelays.add(ms);
         }
     };
+
+    /** Counts the later requests, as a connection does. */
+    public void countIn(TopicUsage all) {
+        usage = usage.started(all, Principal.ANONYMOUS, "test", "127.0.0.1");
+    }
 
     /** A client whose connection shares the loop of the partitions. */
     public TestClient(TestCluster cluster) {
@@ -197,7 +204,7 @@ public final class TestClient {
                 groups,
                 permissions,
                 fetchMemory,
-                ConnectionUsage.NONE);
+                usage);
         Q request = (Q) handler.api().readRequest(body, version);
         return handler.attempt(context, request)
                 .exceptionallyCompose(thrown -> Futures.cause(thrown) instanceof ApiException expected

@@ -1,5 +1,6 @@
 package io.flotilla.cli.options;
 
+import io.flotilla.cli.output.Escapes;
 import io.flotilla.client.preview.Preview;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -50,6 +51,6 @@ public final class Confirmation {
         List<String> lines = new ArrayList<>(List.of("In " + target.get() + ":"));
         preview.alarms().forEach(alarm -> lines.add("CAUTION: " + alarm));
         lines.addAll(preview.details());
-        return lines;
+        return lines.stream().map(Escapes::line).toList();
     }
 }

@@ -38,9 +38,10 @@ import picocli.CommandLine.Spec;
 /** {@code flotilla topic}. */
 @Command(
         name = "topic",
-        description = "Create, list, describe, alter, trim, delete and restore topics.",
+        description = "Create, list, describe, explain, alter, trim, delete and restore topics.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
+            TopicExplainCommand.class,
             TopicAlterCommand.class,
             TopicTrimCommand.class,
             TopicRestoreCommand.class,
@@ -55,7 +56,7 @@ public final class TopicCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Say what to do: create, list, describe, alter, trim, delete, restore, verify-remote or verify-table.");
+                "Say what to do: create, list, describe, explain, alter, trim, delete, restore, verify-remote or verify-table.");
     }
 
     @Command(name = "create", description = "Create topics.")

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The results of asking several brokers in parallel, by broker id. Each asked broker is in exactly one of the maps. For one thread. */
@@ -54,6 +55,11 @@ public final class BrokerSurvey<T> {
     /** {@link ClientException#isOlderRelease} tells a broker that cannot answer from one that did not. */
     public SortedMap<Integer, ClientException> failures() {
         return failures;
+    }
+
+    /** Returns the brokers without an answer, those that are down included, in order. */
+    public List<Integer> missing() {
+        return Stream.concat(down.stream(), failures.keySet().stream()).sorted().toList();
     }
 
     /** Throws unless every asked broker has answered. */

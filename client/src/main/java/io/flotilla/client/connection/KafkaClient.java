@@ -107,6 +107,12 @@ public final class KafkaClient implements AutoCloseable {
         return client;
     }
 
+    /** Returns a second client with the same login and another client id. It connects when it is first used. */
+    public KafkaClient connectAs(String clientId, long operationTimeoutMs) {
+        var renamed = new ClientProfile(clientId, profile.maxResponseBytes(), profile.security(), profile.relay());
+        return new KafkaClient(bootstrap, renamed, operationTimeoutMs, failure -> false);
+    }
+
     /** Changes how long each later operation may take, with all its retries. */
     public void setTimeoutMs(long timeoutMs) {
         this.timeoutMs = timeoutMs;

@@ -5,6 +5,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.wire.names.StateTopics;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.NullMarked;
 /** Previews the deletion of topics. It waits for no leader. */
 @NullMarked
 public final class TopicDeletion {
+    private static final int MAX_ASKED = 1_000;
+    private static final int MAX_TOPICS_WITH_USERS = 10;
+
     private TopicDeletion() {}
 
     /** Leaves out the topics that do not exist, or that the user may not describe: brokers refuse to delete them. */
@@ -38,7 +42,45 @@ public final class TopicDeletion {
             preview = preview.withAlarm("The state of %s is probably in %s%s."
                     .formatted(owner, owned.get(0), owned.size() > 1 ? " and " + (owned.size() - 1) + " more" : ""));
         }
-        return preview;
+        List<String> users =
+                users(client, found.stream().map(TopicDetails::name).toList());
+        return preview.and(new Preview(List.of(), List.of(), users));
+    }
+
+    /** Names who has used the topics, and says what the brokers could not tell. */
+    private static List<String> users(KafkaClient client, List<String> names) {
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        Map<String, TopicUsers> users;
+        try {
+            users = TopicUsers.ofAllowed(client, names.subList(0, Math.min(names.size(), MAX_ASKED)));
+        } catch (ClientException e) {
+            return List.of("The writers and readers are unknown: " + e.getMessage() + ".");
+        }
+        List<List<String>> used = users.entrySet().stream()
+                .map(topic -> topic.getValue().recent(topic.getKey()))
+                .filter(sentences -> !sentences.isEmpty())
+                .toList();
+        List<String> notes = new ArrayList<>();
+        used.stream().limit(MAX_TOPICS_WITH_USERS).forEach(notes::addAll);
+        if (used.size() > MAX_TOPICS_WITH_USERS) {
+            notes.add("Clients have also used " + Amounts.count(used.size() - MAX_TOPICS_WITH_USERS, "other topic")
+                    + ".");
+        }
+        users.values().stream()
+                .findFirst()
+                .ifPresent(any -> notes.add(any.coverage()
+                        + (used.isEmpty() && !any.watched().isEmpty() ? " They saw no writer or reader." : "")));
+        if (users.size() < names.size()) {
+            notes.add("The writers and readers of %s are unknown; %s."
+                    .formatted(
+                            Amounts.count(names.size() - users.size(), "topic"),
+                            names.size() > MAX_ASKED
+                                    ? "there are too many to check"
+                                    : "listing them needs DESCRIBE_CONFIGS"));
+        }
+        return notes;
     }
 
     private static Preview loss(TopicDetails topic) {

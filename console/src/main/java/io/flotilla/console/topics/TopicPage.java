@@ -10,6 +10,7 @@ import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.client.topics.Partial;
 import io.flotilla.client.topics.TopicDetails;
+import io.flotilla.client.topics.TopicUsers;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Paging;
 import io.flotilla.console.web.Part;
@@ -22,12 +23,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The page of one topic: its partitions, and the groups that read it. */
+/** The page of one topic: who uses it, its partitions, and the groups that read it. */
 public final class TopicPage {
-    /** Finding the readers asks for every group. */
+    /** Finding the readers asks for every group, and every broker. */
     private static final Duration READERS_MAX_AGE = Duration.ofSeconds(5);
 
     private TopicPage() {}
@@ -42,6 +44,7 @@ public final class TopicPage {
             TopicDetails topic,
             Paging<TopicDetails.Partition> partitions,
             Part<Readers> readers,
+            Part<UsagePicture> usage,
             Mirrors.@Nullable Origin mirror,
             @Nullable IcebergTable table,
             TopicRules rules,
@@ -92,7 +95,23 @@ public final class TopicPage {
         IcebergTable table =
                 rules.hasTable() ? IcebergTable.of(visit.client(), topic).orElse(null) : null;
         return visit.page(
-                "topics/topic", new Model(topic, numbers.with(shown), readers, mirror(visit, topic), table, rules, up));
+                "topics/topic",
+                new Model(
+                        topic,
+                        numbers.with(shown),
+                        readers,
+                        usage(visit, name, readers),
+                        mirror(visit, topic),
+                        table,
+                        rules,
+                        up));
+    }
+
+    private static Part<UsagePicture> usage(Visit visit, String topic, Part<Readers> readers) {
+        List<Group> groups = readers.isMissing() ? List.of() : readers.get().groups();
+        Supplier<UsagePicture> draw = () -> UsagePicture.of(topic, TopicUsers.of(visit.client(), topic), groups);
+        return visit.may().loadWithTopic(Operation.DESCRIBE_CONFIGS, topic, () -> visit.memory()
+                .cached("users of " + topic, UsagePicture.class, READERS_MAX_AGE, draw));
     }
 
     private static Mirrors.@Nullable Origin mirror(Visit visit, TopicDetails topic) {

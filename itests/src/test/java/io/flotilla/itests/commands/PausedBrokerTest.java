@@ -43,6 +43,7 @@ final class PausedBrokerTest {
     private static final List<String> WARNING_COMMANDS = List.of(
             "topic list --details",
             "topic describe orders --json",
+            "topic explain orders",
             "group list",
             "group list --lag",
             "group describe billing",

@@ -4,6 +4,8 @@ import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.data.FetchSessions.Opened;
+import io.flotilla.broker.clients.TopicUsage;
+import io.flotilla.broker.clients.UserTraffic;
 import io.flotilla.broker.memory.FullPools;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
@@ -130,6 +132,21 @@ class FetchSessionTest {
 
     private static void assertError(FetchResponse response, ErrorCode error) {
         assertThat(ErrorCode.of(response.errorCode())).isEqualTo(error);
+    }
+
+    @Test
+    void aConsumerOfParkedPartitionsStaysTheirReader() {
+        TopicUsage usage = new TopicUsage(cluster.loop, topicId -> true, new UserTraffic(0));
+        client.countIn(usage);
+        int session = newSession();
+        for (int epoch = 1; epoch <= 20; epoch++) {
+            cluster.loop.advance(1_000);
+            assertThat(partitions(fetch(request(session, epoch)))).isEmpty();
+        }
+
+        assertThat(usage.describe(TestCluster.topicId(TWO)).clients())
+                .singleElement()
+                .satisfies(reader -> assertThat(reader.idleMs()).isLessThan(5_000));
     }
 
     @Test
