@@ -133,7 +133,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A group is more than 10 minutes behind
-          description: "Start or add consumers, or delete the group if it is abandoned."
+          description: "flotilla group explain names the cause. Delete the group if it is abandoned."
 
       - alert: FlotillaGroupNeverSettles
         # A rolling deployment replaces old members, which this counter ignores. A second one soon after ends within the 45 minutes.

@@ -11,7 +11,7 @@
 !{Group group = model.group(); Trend trend = model.trend(); Paging<Group.Progress> paging = Paging.of(visit, group.partitions());}
 @template.groups.frame(visit = visit, group = group, content = @`
   <div class="stack" id="offsets" data-live="3000">
-    @for(String note : group.lagNotes())<p class="notice${group.lacksEnds() ? " warn" : ""}">${note}</p>@endfor
+    @template.groups.verdict(verdict = model.verdict())
     @for(var loss : model.expired())<p class="notice warn">${loss.note()}</p>@endfor
     <dl class="stats">
       <div><dt>Lag</dt><dd>${GroupPages.lag(group)}</dd></div>
@@ -29,7 +29,6 @@
         <div><dt>Dead</dt><dd>${model.dead().isLowerBound() ? "≥ " : ""}${Formats.number(model.dead().total())}</dd></div>
         <div><dt>Oldest unfinished</dt><dd>${total.oldest("–")}</dd></div>
       </dl>
-      @for(String note : model.backlog().notes())<p class="notice warn">${note}</p>@endfor
     @endif
     @if(!trend.samples().isEmpty())
       <section class="card">
@@ -88,5 +87,6 @@
         @template.ui.empty(title = "This group reads no partitions", content = @`Its members share other work. The tab Members lists them.`)
       @endif
     </section>
+    @if(model.verdict().history() != null)@template.groups.rebalances(history = model.verdict().history())@endif
   </div>
 `)

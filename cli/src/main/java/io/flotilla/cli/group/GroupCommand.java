@@ -30,9 +30,14 @@ import picocli.CommandLine.Spec;
 @NullMarked
 @Command(
         name = "group",
-        description = "List, describe, configure, pause, seek and delete consumer, share and streams groups.",
+        description = "List, describe, explain, configure, pause, seek and delete consumer, share and streams groups.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {GroupDeleteCommand.class, GroupRedriveCommand.class, GroupSeekCommand.class})
+        subcommands = {
+            GroupDeleteCommand.class,
+            GroupExplainCommand.class,
+            GroupRedriveCommand.class,
+            GroupSeekCommand.class
+        })
 public final class GroupCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -41,7 +46,8 @@ public final class GroupCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Say what to do: list, describe, alter, pause, resume, seek, redrive or delete.");
+                spec.commandLine(),
+                "Say what to do: list, describe, explain, alter, pause, resume, seek, redrive or delete.");
     }
 
     @Command(name = "list", description = "List the groups.")

@@ -1,5 +1,6 @@
 package io.flotilla.cli.group;
 
+import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
@@ -8,6 +9,7 @@ import io.flotilla.client.admin.BlockedQueue;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.ExpiredUnread;
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupHistory;
 import io.flotilla.client.groups.GroupPause;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.queues.Backlog;
@@ -29,11 +31,13 @@ record GroupFormat(
         Backlog backlog,
         DeadLetterCount dead,
         List<ExpiredUnread> expired,
-        Optional<String> pause) {
+        Optional<String> pause,
+        Optional<GroupHistory> history) {
     static GroupFormat of(KafkaClient client, Group group) {
         String id = group.id();
         List<ExpiredUnread> expired = ExpiredUnread.of(client, id);
         Optional<String> pause = new GroupPause(client, id).describe();
+        Optional<GroupHistory> history = GroupHistory.of(client, id);
         return group.type() == GroupType.SHARE
                 ? new GroupFormat(
                         group,
@@ -41,8 +45,9 @@ record GroupFormat(
                         Backlog.of(client, id),
                         DeadLetterCount.of(client, id, topic -> true),
                         expired,
-                        pause)
-                : new GroupFormat(group, List.of(), Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, expired, pause);
+                        pause,
+                        history)
+                : new GroupFormat(group, List.of(), Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, expired, pause, history);
     }
 
     void print(PrintWriter out, boolean members) {
@@ -72,6 +77,7 @@ record GroupFormat(
         }
         notes().forEach(out::println);
         expired.forEach(loss -> out.println(loss.note()));
+        history.filter(known -> known.count() > 0).ifPresent(known -> out.println(Escapes.line(known.summary())));
     }
 
     private List<String> notes() {
@@ -126,7 +132,26 @@ record GroupFormat(
             json.put("queue", Json.object("partitions", countsForJson().rows(), "notes", notes()));
         }
         pause.ifPresent(status -> json.put("pause", status));
+        history.ifPresent(known -> json.put("rebalances", json(known)));
         return Json.of(json);
+    }
+
+    static Map<String, Object> json(GroupHistory history) {
+        Listing recent = new Listing("ageMs", "cause", "member", "client", "host", "reason", "members");
+        for (GroupHistory.Rebalance each : history.rebalances()) {
+            recent.row(
+                    history.nowMs() - each.timeMs(),
+                    Json.name(each.cause()),
+                    each.memberId(),
+                    each.clientId(),
+                    each.host(),
+                    each.reason(),
+                    each.members());
+        }
+        return Json.object(
+                "count", history.count(),
+                "watchedMs", history.nowMs() - history.watchedSinceMs(),
+                "recent", recent.rows());
     }
 
     private Listing counts() {

@@ -36,6 +36,16 @@ public record Group(
         Member(String id, @Nullable String instanceId, String clientId, String host, List<TopicPartition> assignment) {
             this(id, instanceId, clientId, host, assignment, List.of());
         }
+
+        /** Names its client for people, such as {@code billing-7 (10.0.0.4)}. */
+        public String name() {
+            return name(clientId, host);
+        }
+
+        /** Like {@link #name()}. The protocol puts a slash before the host. */
+        public static String name(String clientId, String host) {
+            return clientId + " (" + host.replaceFirst("^/", "") + ")";
+        }
     }
 
     /**

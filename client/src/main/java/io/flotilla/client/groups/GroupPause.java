@@ -49,21 +49,29 @@ public final class GroupPause {
 
     /** Returns a sentence about the pause; empty if the group is not paused, or its coordinator does not say. */
     public Optional<String> describe() {
-        DescribeGroupPauseResponse status;
+        return requested().map(GroupPause::describe);
+    }
+
+    private static String describe(DescribeGroupPauseResponse status) {
+        if (!status.obstacle().isEmpty()) {
+            return "The group's pause has no effect: " + status.obstacle() + ".";
+        }
+        return awaitedByCoordinator(status)
+                .map(what -> "The group is pausing, and waits for " + what + ".")
+                .orElse(status.indefinite() ? "The group is paused." : "The group is paused for a live seek.");
+    }
+
+    /** Returns whether a pause stops the group, as far as its coordinator says. */
+    public boolean isInForce() {
+        return requested().filter(status -> status.obstacle().isEmpty()).isPresent();
+    }
+
+    private Optional<DescribeGroupPauseResponse> requested() {
         try {
-            status = ask();
+            return Optional.of(ask()).filter(DescribeGroupPauseResponse::paused);
         } catch (ClientException e) {
             return Optional.empty(); // Kafka and older releases do not know the request.
         }
-        if (!status.paused()) {
-            return Optional.empty();
-        }
-        if (!status.obstacle().isEmpty()) {
-            return Optional.of("The group's pause has no effect: " + status.obstacle() + ".");
-        }
-        return Optional.of(awaitedByCoordinator(status)
-                .map(what -> "The group is pausing, and waits for " + what + ".")
-                .orElse(status.indefinite() ? "The group is paused." : "The group is paused for a live seek."));
     }
 
     /** Starts a pause that lasts until {@link #resume}. */

@@ -1,5 +1,6 @@
 package io.flotilla.console.groups;
 
+import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.Amounts;
@@ -44,9 +45,13 @@ public final class GroupPages {
         }
     }
 
-    /** One group with its recent lag, and what the records of a share group are doing. */
+    /** One group with its recent lag, the verdict on it, and what the records of a share group are doing. */
     public record Details(
-            Group group, Trend trend, Backlog backlog, DeadLetterCount dead, List<ExpiredUnread> expired) {}
+            Group group, Trend trend, Verdict verdict, DeadLetterCount dead, List<ExpiredUnread> expired) {
+        public Backlog backlog() {
+            return verdict.backlog();
+        }
+    }
 
     /** One group with its processors, of which only a streams group has any. */
     public record Topology(Group group, ProcessorGraph graph) {}
@@ -82,10 +87,13 @@ public final class GroupPages {
 
     static Group find(Visit visit) {
         String id = visit.text("id");
-        return new Groups(visit.client())
-                .find(id)
-                .orElseThrow(
-                        () -> Refusal.notFound("There is no group '" + id + "'. It may have expired or been deleted."));
+        Groups groups = new Groups(visit.client());
+        return groups.find(id).orElseThrow(() -> {
+            String nearest = NearestName.of(
+                    id, groups.listAvailable().items().stream().map(Listed::id).toList());
+            return Refusal.notFound("There is no group '" + id + "'. It may have expired or been deleted."
+                    + (nearest == null ? "" : " Did you mean '" + nearest + "'?"));
+        });
     }
 
     /** Describes only the groups of one page, unless the order needs the lag of all. */
@@ -140,10 +148,9 @@ public final class GroupPages {
         Group group = find(visit);
         Trend trend = LagHistory.observe(visit, group);
         List<ExpiredUnread> expired = ExpiredUnread.of(visit.client(), group.id());
-        return group.type() == GroupType.SHARE
-                ? new Details(
-                        group, trend, Backlog.of(visit.client(), group.id()), deadLetters(visit, group.id()), expired)
-                : new Details(group, trend, Backlog.UNKNOWN, DeadLetterCount.UNKNOWN, expired);
+        DeadLetterCount dead =
+                group.type() == GroupType.SHARE ? deadLetters(visit, group.id()) : DeadLetterCount.UNKNOWN;
+        return new Details(group, trend, Verdict.observe(visit, group), dead, expired);
     }
 
     private static DeadLetterCount deadLetters(Visit visit, String id) {

@@ -48,6 +48,7 @@ final class PausedBrokerTest {
             "group list --lag",
             "group describe billing",
             "group describe workers --json",
+            "group explain workers",
             "group delete --regex bill.*",
             "transaction list",
             "client list",

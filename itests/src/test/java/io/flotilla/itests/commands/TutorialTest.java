@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -79,7 +80,8 @@ final class TutorialTest {
         }
         loseMajority();
         assertNothingLost();
-        assertThat(run(new Step("10. Stop the cluster").commands(0))).contains("Stopped 3 of 3 brokers");
+        skipStuckRecord();
+        assertThat(run(new Step("11. Stop the cluster").commands(0))).contains("Stopped 3 of 3 brokers");
     }
 
     private void writeAndRead() throws IOException {
@@ -155,6 +157,23 @@ final class TutorialTest {
         Step step = new Step("9. Lose the majority");
         assertThat(run(step.commands(0))).startsWith(step.output());
         run(step.commands(1));
+    }
+
+    private void skipStuckRecord() throws IOException {
+        Step step = new Step("10. Find a stuck consumer");
+        run(step.commands(0));
+        try (Background consumer = new Background(shell(step.commands(1)), home.resolve("stuck-consumer.log"))) {
+            ProcessHandle shell = ProcessHandle.of(consumer.pid()).orElseThrow();
+            try {
+                Await.until(Duration.ofMinutes(3), () -> "the group counts as stuck", () -> run(step.commands(2))
+                        .contains("\n" + step.output().strip()));
+            } finally {
+                shell.descendants().forEach(ProcessHandle::destroy);
+            }
+        }
+        Await.until("the consumer has left", () -> run("bin/flotilla group describe shipping")
+                .contains("members 0"));
+        assertThat(run(step.commands(3))).endsWith("\nflag\n");
     }
 
     private void awaitMoreRecords() {

@@ -1,0 +1,90 @@
+package io.flotilla.client.explain.group;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.TopicPartition;
+import io.flotilla.client.explain.group.GroupExplanation.Cause;
+import io.flotilla.client.explain.group.GroupExplanation.Kind;
+import io.flotilla.client.explain.group.GroupExplanation.Step;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the sentences, commands and details of one cause. */
+final class CauseBuilder {
+    private static final Pattern PLAIN = Pattern.compile("[\\w.:/][\\w.:/@-]*");
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+    private final Kind kind;
+    private final List<String> sentences = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>();
+    private final Map<String, @Nullable Object> details = new LinkedHashMap<>();
+
+    CauseBuilder(Kind kind) {
+        this.kind = kind;
+    }
+
+    static String time(long millis) {
+        return Amounts.duration(Duration.ofMillis(millis));
+    }
+
+    static String records(long count) {
+        return String.format(Locale.ROOT, count == 1 ? "%,d record" : "%,d records", count);
+    }
+
+    CauseBuilder say(String sentence) {
+        sentences.add(sentence);
+        return this;
+    }
+
+    CauseBuilder detail(String name, @Nullable Object value) {
+        details.put(name, value);
+        return this;
+    }
+
+    CauseBuilder partition(TopicPartition partition) {
+        return detail("topic", partition.topic()).detail("partition", partition.partition());
+    }
+
+    /** Adds {@code flotilla COMMAND NAME OPTIONS}, unless the name cannot be shown as it is. */
+    CauseBuilder step(String purpose, String command, String name, String... options) {
+        if (UNPRINTABLE.matcher(name).find()) {
+            return this;
+        }
+        List<String> words = new ArrayList<>(List.of("flotilla", command));
+        // The command line reads a leading dash as an option, and a single @ as a file of arguments.
+        boolean dashed = name.startsWith("-");
+        String word = quoted(name.startsWith("@") ? "@" + name : name);
+        if (!dashed) {
+            words.add(word);
+        }
+        words.addAll(List.of(options));
+        if (dashed) {
+            words.addAll(List.of("--", word));
+        }
+        steps.add(new Step(purpose, String.join(" ", words)));
+        return this;
+    }
+
+    /** Adds the command that prints the first record which the group has yet to read. */
+    CauseBuilder seeRecord(Track track) {
+        TopicPartition partition = track.partition();
+        return step(
+                "See the record",
+                "consume",
+                partition.topic(),
+                "--partition " + partition.partition() + " --offset " + track.position() + " -n 1");
+    }
+
+    Cause build() {
+        return new Cause(kind, String.join(" ", sentences), List.copyOf(steps), details);
+    }
+
+    private static String quoted(String word) {
+        return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,172 @@
+package io.flotilla.client.explain.group;
+
+import static io.flotilla.client.explain.group.CauseBuilder.time;
+
+import io.flotilla.client.Amounts;
+import io.flotilla.client.explain.group.Conditions.OpenTransaction;
+import io.flotilla.client.explain.group.GroupExplanation.Cause;
+import io.flotilla.client.explain.group.GroupExplanation.Kind;
+import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupHistory;
+import io.flotilla.client.groups.GroupType;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Finds partitions in which a group stands still. Standing still for a few seconds proves nothing, so each rule needs more evidence. */
+final class Stalls {
+    private static final long LONG_MS = Duration.ofMinutes(5).toMillis();
+
+    /** Consumers that commit every 30 s are common. */
+    private static final long MIN_SILENCE_MS = 40_000;
+
+    /** Kafka Connect commits every 60 s. */
+    private static final long UNKNOWN_PACE_SILENCE_MS = 75_000;
+
+    private final Group group;
+    private final @Nullable GroupHistory history;
+    private final List<Track> tracks;
+
+    /** The members that advance in a partition where they are behind. They work through a backlog, one partition after another. */
+    private final Set<String> busy = new HashSet<>();
+
+    /** The members that read new records. */
+    private final Set<String> current = new HashSet<>();
+
+    private final boolean othersCommitOften;
+
+    /** @param tracks those that the group reads, except where a transaction holds it */
+    Stalls(Samples.Sample last, List<Track> tracks) {
+        this.group = last.group();
+        this.history = last.history();
+        this.tracks = tracks;
+        for (Track track : tracks) {
+            if (track.advances() > 0) {
+                (track.readsNewRecords() ? current : busy).add(memberId(track));
+            }
+        }
+        this.othersCommitOften = tracks.stream().anyMatch(track -> track.readsNewRecords() && track.advances() > 1);
+    }
+
+    private static String memberId(Track track) {
+        return track.member().map(Group.Member::id).orElse("");
+    }
+
+    /** Returns the stuck partitions, the oldest record first. */
+    List<Track> stuck() {
+        return tracks.stream()
+                .filter(track -> track.standsStill() && !busy.contains(memberId(track)))
+                .filter(track -> isPassedOver(track) || repeatsOffset(track) || isOverdue(track))
+                .sorted(Comparator.comparingLong(Track::ageMs).reversed())
+                .toList();
+    }
+
+    /** Whether the group commits newer records elsewhere. Another member may just have less to do, so that takes longer to count. */
+    private boolean isPassedOver(Track track) {
+        return current.contains(memberId(track)) || (othersCommitOften && track.ageMs() >= MIN_SILENCE_MS);
+    }
+
+    /** Whether it committed the same offset when the record had been there for some seconds. */
+    private boolean repeatsOffset(Track track) {
+        return history != null
+                && track.last().commitMs() > track.first().commitMs()
+                && history.nowMs() - track.last().commitMs() < track.spanMs() / 2;
+    }
+
+    /** Whether the record has waited for much longer than the group takes from one commit to the next. */
+    private boolean isOverdue(Track track) {
+        if (history == null) {
+            return track.ageMs() >= LONG_MS;
+        }
+        long assignedMs = history.last().map(GroupHistory.Rebalance::timeMs).orElse(history.watchedSinceMs());
+        long silentMs = history.nowMs() - Math.max(assignedMs, track.last().commitMs());
+        long intervalMs = history.commitIntervalMs();
+        long allowedMs = intervalMs == 0
+                ? UNKNOWN_PACE_SILENCE_MS
+                : Math.min(LONG_MS, Math.max(MIN_SILENCE_MS, 2 * intervalMs + Samples.WINDOW_MS));
+        return Math.min(track.ageMs(), silentMs) >= allowedMs;
+    }
+
+    /** Describes the first of some stuck partitions. */
+    Cause cause(List<Track> stuck) {
+        Track track = stuck.get(0);
+        Optional<Group.Member> member = track.member();
+        boolean certain = current.contains(memberId(track));
+        CauseBuilder cause = new CauseBuilder(Kind.STUCK)
+                .say("%s %s at offset %d%s%s."
+                        .formatted(
+                                track.partition(),
+                                certain ? "is stuck" : "is probably stuck",
+                                track.position(),
+                                track.ageMs() > 0 ? ", whose record is " + time(track.ageMs()) + " old" : "",
+                                current.isEmpty() ? "" : ", while other partitions advance"));
+        member.ifPresent(reader -> cause.say(reader.name() + " reads it."));
+        if (!certain) {
+            cause.say("A consumer that commits rarely, or not at all, looks the same.");
+        }
+        if (stuck.size() > 1) {
+            cause.say("The same goes for " + Amounts.count(stuck.size() - 1, "more partition") + ".");
+        }
+        return cause.seeRecord(track)
+                .step("Skip it", "group seek", group.id(), skipOptions(track))
+                .partition(track.partition())
+                .detail("offset", track.position())
+                .detail("ageMs", track.last().progress().ageMs())
+                .detail("member", member.map(Group.Member::id).orElse(null))
+                .detail("client", member.map(Group.Member::clientId).orElse(null))
+                .build();
+    }
+
+    /** Names the offset, so that running it twice skips no other record. Kafka Streams cannot pause, and must stop first. */
+    private String skipOptions(Track track) {
+        boolean live = !group.members().isEmpty() && group.type() != GroupType.STREAMS;
+        return "%s--topic=%s --partition %d --to-offset %d"
+                .formatted(
+                        live ? "--live " : "",
+                        track.partition().topic(),
+                        track.partition().partition(),
+                        track.position() + 1);
+    }
+
+    /** Whether it is a young transaction of the group's own Kafka Streams application, whose next task waits for it by design. */
+    static boolean isRoutine(OpenTransaction transaction, Group group) {
+        String id = transaction.id();
+        Long ageMs = transaction.ageMs();
+        return id != null
+                && ageMs != null
+                && ageMs < UNKNOWN_PACE_SILENCE_MS
+                && id.matches(Pattern.quote(group.id()) + "-[0-9a-f-]{36}-\\d+");
+    }
+
+    static Cause cause(OpenTransaction transaction) {
+        String id = transaction.id();
+        Long ageMs = transaction.ageMs();
+        CauseBuilder cause = new CauseBuilder(Kind.OPEN_TRANSACTION)
+                .say("%s holds %s at offset %d%s."
+                        .formatted(
+                                id == null ? "An open transaction" : "The open transaction of " + id,
+                                transaction.partition(),
+                                transaction.offset(),
+                                ageMs == null ? "" : ", and is " + time(ageMs) + " old"))
+                .say("Consumers with read_committed wait there until it ends.");
+        if (id == null) {
+            cause.say("Its transactional id is unknown, or you may not describe it.")
+                    .step(
+                            "Have an operator run",
+                            "partition explain",
+                            transaction.partition().toString());
+        } else {
+            cause.step("See the transaction", "transaction describe", id);
+        }
+        return cause.partition(transaction.partition())
+                .detail("offset", transaction.offset())
+                .detail("transactionalId", id)
+                .detail("ageMs", ageMs)
+                .build();
+    }
+}
