@@ -67,7 +67,13 @@ public enum FormatGate {
     /** Every leader spares the objects that undo lists and loans name, and every replica can download a rescued history. */
     UNDO_LISTS(6),
     /** Every leader keeps the objects of a superseded backup generation. */
-    SUPERSEDED_GENERATIONS(6);
+    SUPERSEDED_GENERATIONS(6),
+
+    /** Links store how far the way back to Kafka has come. */
+    RETURN_STATUS(7),
+    SETTINGS_OF_FORMAT_7(7),
+    /** An older metadata leader changes no topic while {@code topic.rules} has a key that it does not know. */
+    TOPIC_RULE_EXTENSIONS(7);
 
     private final int since;
 
