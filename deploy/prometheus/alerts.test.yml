@@ -24,6 +24,7 @@ tests:
       - {series: 'flotilla_clock_disagrees{job="flotilla",instance="b1"}', values: 1+0x40}
       - {series: 'flotilla_clock_disagrees{job="flotilla",instance="b2"}', values: 1+0x40}
       - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
+      - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="billing"}', values: 0+1x40}
       - {series: 'flotilla_group_expired_age_seconds{job="flotilla",instance="b1",group="billing",topic="orders"}', values: 0+60x40}
       - {series: 'flotilla_transaction_oldest_age_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
       - {series: 'flotilla_coordinator_takeover_shortfall_bytes{job="flotilla",instance="b1"}', values: 1+0x40}
@@ -45,7 +46,7 @@ tests:
       - {series: 'flotilla_metrics_dropped_series{job="flotilla",instance="b1"}', values: 7+0x40}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
-        eval_time: 30m
+        eval_time: 35m
         exp_samples:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClusterDown",severity="critical",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsOffline",severity="critical",job="flotilla"}'}
@@ -64,6 +65,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b1",reason="clock_skew"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b2"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaConsumerLag",severity="warning",job="flotilla",group="billing",topic="orders"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaGroupNeverSettles",severity="warning",job="flotilla",group="billing"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaRecordsExpiredUnread",severity="warning",job="flotilla",group="billing",topic="orders"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTransactionStuck",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCoordinatorHeapFull",severity="warning",job="flotilla",instance="b1"}'}
@@ -168,7 +170,7 @@ tests:
       - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="looping"}', values: 0+1x24}
       - {series: 'flotilla_group_rebalances_total{job="flotilla",instance="b1",group="long-deployment"}', values: 0+20x24}
       - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="long-deployment"}', values: 0+0x24}
-      - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="rolled-back"}', values: 0+10x4 40+0x19}
+      - {series: 'flotilla_group_repeated_rebalances_total{job="flotilla",instance="b1",group="rolled-back"}', values: 0+20x2 40+0x21}
     promql_expr_test:
       - expr: count by (alertname, group) (max_over_time(ALERTS{alertstate="firing"}[2h]))
         eval_time: 2h

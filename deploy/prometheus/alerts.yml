@@ -136,9 +136,9 @@ groups:
           description: "flotilla group explain names the cause. Delete the group if it is abandoned."
 
       - alert: FlotillaGroupNeverSettles
-        # A rolling deployment replaces old members, which this counter ignores. A second one soon after ends within the 45 minutes.
+        # A rolling deployment replaces old members, which this counter ignores. A second one soon after ends within the 30 minutes.
         expr: sum by (job, group) (increase(flotilla_group_repeated_rebalances_total[15m])) > 0
-        for: 45m
+        for: 30m
         labels: {severity: warning}
         annotations:
           summary: The members of a group keep leaving and joining
