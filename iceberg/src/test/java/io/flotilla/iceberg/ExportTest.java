@@ -186,8 +186,10 @@ final class ExportTest {
     @Test
     void aTableServesOneTopic() throws Exception {
         createWithThreeRows("page_views");
-        cluster.admin.deleteTopics(List.of("page_views")).all().get();
-        for (String topic : List.of("page_views", "Page-Views")) {
+        String previous = "page_views";
+        for (String topic : List.of("Page-Views", "page_views")) {
+            cluster.admin.deleteTopics(List.of(previous)).all().get();
+            previous = topic;
             cluster.createTopic(topic, RAW);
             produce(topic, 0, 5);
             awaitWarning("topic " + topic, "another topic");

@@ -15,6 +15,7 @@ import io.flotilla.broker.controller.rules.OmittedSettings;
 import io.flotilla.broker.controller.rules.ProtectionRules;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.controller.rules.SubscriptionRules;
+import io.flotilla.broker.controller.rules.TableClaims;
 import io.flotilla.broker.controller.rules.TieringRules;
 import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.controller.rules.ValidationRules;
@@ -68,6 +69,7 @@ final class ConfigChanges {
     private final TopicPolicy policy;
     private final ConfigRules rules = new ConfigRules();
     private final SubscriptionRules subscriptions;
+    private final TableClaims tables;
     private final List<MachineRecord> records = new ArrayList<>();
 
     ConfigChanges(MetadataState state, ConfigLayers layers, Permissions sender, TopicPolicy policy) {
@@ -76,6 +78,7 @@ final class ConfigChanges {
         this.state = state;
         this.layers = layers;
         this.subscriptions = new SubscriptionRules(state);
+        this.tables = new TableClaims(state, layers);
     }
 
     /** Builds one resource's result in either API's response. */
@@ -150,13 +153,16 @@ final class ConfigChanges {
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> {
                     rules.checkBroker(before, after);
-                    TopicPolicy.checkRules(resource, after);
+                    TopicPolicy.checkRules(resource, after, state.features);
                     new TieringRules(layers, state.features).checkBrokers(before, after);
                 }
             }
             ProtectionRules.check(after, state.features);
             NewSettings added = new NewSettings(resource, before, after);
             added.requireReadable(state.features);
+            if (resource.type() == ConfigResource.TOPIC) {
+                tables.take(resource.name(), before, after);
+            }
             if (!validateOnly) {
                 added.warnOfIgnored();
                 added.warnOfUnknownRacks(state.brokers.values());
@@ -180,6 +186,7 @@ final class ConfigChanges {
         validation.requireRegistry(before, after);
         IcebergRules.authorize(sender, name, before, after);
         IcebergRules.requireSupport(state, name, before, after);
+        policy.checkTable(name, before, after, layers);
         policy.checkSettings(name, before, after, layers);
     }
 

@@ -12,6 +12,7 @@ import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.controller.rules.NewSettings;
 import io.flotilla.broker.controller.rules.ProtectionRules;
 import io.flotilla.broker.controller.rules.Refusal;
+import io.flotilla.broker.controller.rules.TableClaims;
 import io.flotilla.broker.controller.rules.TieringRules;
 import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.controller.rules.ValidationRules;
@@ -58,6 +59,7 @@ final class TopicCreation {
     private final PartitionPlanner planner;
     private final EvenFactorPolicy evenFactors;
     private final ConfigRules rules = new ConfigRules();
+    private final TableClaims tables;
     private final List<MachineRecord> records = new ArrayList<>();
     /** The names this request creates, by their metric forms. */
     private final Map<String, String> created = new HashMap<>();
@@ -79,6 +81,7 @@ final class TopicCreation {
         this.random = random;
         this.disksIgnoreCase = disksIgnoreCase;
         this.evenFactors = EvenFactorPolicy.of(config);
+        this.tables = new TableClaims(state, layers);
         this.planner = new PartitionPlanner(state, config, layers, liveness);
     }
 
@@ -154,6 +157,12 @@ final class TopicCreation {
                         SchemasTopic.RESERVED + ", and needs one partition and cleanup.policy=compact");
             }
             policy.checkNew(topic.name(), replicas.size(), replicas.get(0).size(), configs, layers);
+            policy.checkTable(topic.name(), Map.of(), configs, layers);
+            // A taken name must not keep records from coming back. The table still serves only the topic whose id it
+            // has.
+            if (!restoring) {
+                tables.take(topic.name(), Map.of(), configs);
+            }
             if (!validateOnly) {
                 Refusal.unlessWithin(quota, replicas.size());
             }

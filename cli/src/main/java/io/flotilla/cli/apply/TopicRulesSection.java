@@ -44,7 +44,7 @@ final class TopicRulesSection {
                     .forEach((key, value) -> fields.put(
                             key,
                             switch (key) {
-                                case TopicRule.MATCH, TopicRule.REFUSE -> value.text();
+                                case TopicRule.MATCH, TopicRule.REFUSE, TopicRule.TABLE -> value.text();
                                 case TopicRule.SETTINGS ->
                                     value.entries(MAX_DETAILS).entrySet().stream()
                                             .collect(Collectors.toMap(
@@ -82,6 +82,9 @@ final class TopicRulesSection {
             fields.put(TopicRule.REFUSE, rule.refusal());
         }
         fields.putAll(limits(rule.shape(), units));
+        if (rule.table() != null) {
+            fields.put(TopicRule.TABLE, rule.table().match());
+        }
         if (!rule.settings().isEmpty()) {
             fields.put(TopicRule.SETTINGS, limits(rule.settings(), units));
         }

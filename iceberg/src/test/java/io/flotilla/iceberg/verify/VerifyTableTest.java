@@ -89,6 +89,7 @@ class VerifyTableTest {
                             new Difference("extra", 2, RECORDS + 1),
                             new Difference("missing", 1, start + 3));
 
+            cluster.set("t", "iceberg.table", "moved");
             cluster.createTopic("u", Map.of("iceberg.mode", "raw", "iceberg.table", "t"));
             assertThatThrownBy(new TableVerification(client, "u", (fraction, equal) -> {})::run)
                     .hasMessageContaining("another topic");

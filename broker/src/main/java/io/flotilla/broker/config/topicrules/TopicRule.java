@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The limits for topics whose whole name matches an expression. Immutable.
  *
  * @param refusal why no such topic may be created; null if one may
+ * @param table what the whole name of such a topic's Iceberg table, {@code NAMESPACE.NAME}, must match; null for any name
  * @param shape the limits for {@link #PARTITIONS} and {@link #REPLICATION_FACTOR}, where the rule has them
  * @param settings ordered by name
  */
@@ -27,6 +28,7 @@ public record TopicRule(
         String match,
         ClientRegex regex,
         @Nullable String refusal,
+        @Nullable Table table,
         List<AllowedValues> shape,
         List<AllowedValues> settings) {
     public static final String MATCH = "match";
@@ -34,13 +36,21 @@ public record TopicRule(
     public static final String PARTITIONS = "partitions";
     public static final String REPLICATION_FACTOR = "replication-factor";
     public static final String SETTINGS = "settings";
-    public static final List<String> KEYS = List.of(MATCH, REFUSE, PARTITIONS, REPLICATION_FACTOR, SETTINGS);
+    public static final String TABLE = "iceberg-table";
+    public static final List<String> KEYS = List.of(MATCH, REFUSE, PARTITIONS, REPLICATION_FACTOR, SETTINGS, TABLE);
 
     /** Fits a string in every version of DescribeConfigs. */
     private static final int MAX_BYTES = 32_000;
 
     /** For each character of a name, over all rules: the controller matches on an event loop. */
     private static final int MAX_STEPS = 20_000;
+
+    /** An expression for the names of tables, as written and compiled. */
+    public record Table(String match, ClientRegex regex) {
+        static Table of(String match) {
+            return new Table(match, ClientRegex.compile(match));
+        }
+    }
 
     /** Reads the value of {@code topic.rules}. Throws {@link IllegalArgumentException}, which names the first mistake. */
     public static List<TopicRule> parseAll(String json) {
@@ -49,7 +59,8 @@ public record TopicRule(
         long steps = 0;
         for (Object fields : array(json)) {
             TopicRule rule = within("rule " + (rules.size() + 1), () -> of(object(fields)));
-            steps += rule.regex.steps("");
+            steps += rule.regex.steps("")
+                    + (rule.table == null ? 0 : rule.table.regex().steps(""));
             require(steps <= MAX_STEPS, "the expressions are too large; use fewer rules, or + in place of {1,200}");
             rules.add(rule);
         }
@@ -79,7 +90,8 @@ public record TopicRule(
                 .sorted()
                 .map(name -> allowed(setting(name), limits.get(name)))
                 .toList();
-        return new TopicRule(match, within(MATCH, () -> ClientRegex.compile(match)), refusal, shape, settings);
+        Table table = fields.containsKey(TABLE) ? within(TABLE, () -> Table.of(text(fields.get(TABLE)))) : null;
+        return new TopicRule(match, within(MATCH, () -> ClientRegex.compile(match)), refusal, table, shape, settings);
     }
 
     private static Property<?> setting(String name) {

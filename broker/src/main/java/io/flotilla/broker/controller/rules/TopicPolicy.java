@@ -7,8 +7,10 @@ import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.topicrules.AllowedValues;
 import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +41,17 @@ public final class TopicPolicy {
     }
 
     /** Checks the rules themselves, if these settings of brokers have any. */
-    public static void checkRules(ConfigResource brokers, Map<String, String> settings) {
+    public static void checkRules(ConfigResource brokers, Map<String, String> settings, FeatureLevels features) {
         String json = settings.get(SETTING);
         if (json == null) {
             return;
         }
         try {
-            if (!TopicRule.parseAll(json).isEmpty() && !brokers.isAllBrokers()) {
+            List<TopicRule> rules = TopicRule.parseAll(json);
+            if (rules.stream().anyMatch(rule -> rule.table() != null)) {
+                Refusal.unlessFormat("A rule with " + TopicRule.TABLE, FormatGate.TOPIC_RULE_EXTENSIONS, features);
+            }
+            if (!rules.isEmpty() && !brokers.isAllBrokers()) {
                 throw new Refusal(ErrorCode.INVALID_REQUEST, SETTING + " can only be set for all brokers");
             }
         } catch (IllegalArgumentException e) {
@@ -81,6 +87,15 @@ public final class TopicPolicy {
                 .filter(allowed -> !allowed.isSame(
                         effective(allowed.name(), before, layers), effective(allowed.name(), after, layers)))
                 .flatMap(allowed -> judgeSetting(allowed, after, layers)));
+    }
+
+    /** Checks the table that a new or changed topic claims. */
+    public void checkTable(String topic, Map<String, String> before, Map<String, String> after, ConfigLayers layers) {
+        TableClaims.newClaim(topic, before, after, layers)
+                .ifPresent(table -> check(topic, rule -> Stream.ofNullable(rule.table())
+                        .filter(allowed -> !allowed.regex().matches(table))
+                        .map(allowed -> "its Iceberg table must match '%s', not %s; set iceberg.table"
+                                .formatted(allowed.match(), table))));
     }
 
     private void check(String topic, Function<TopicRule, Stream<String>> judge) {
