@@ -5,6 +5,7 @@ import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Counter;
@@ -34,6 +35,7 @@ final class AuthorizationComponent implements Component {
     private final MetadataCache metadata;
     private final long incarnation;
     private final @Nullable AuditFile auditFile;
+    private final @Nullable PeriodicTask auditCounts;
     private final @Nullable Authorizer authorizer;
     private final Gatekeeper gatekeeper;
     private volatile boolean loaded;
@@ -56,6 +58,10 @@ final class AuthorizationComponent implements Component {
                         environment.scheduler().blocking(),
                         environment.clock(),
                         dropped::increment);
+        this.auditCounts = auditFile == null
+                ? null
+                : PeriodicTask.every(
+                        environment.scheduler().loop(0), AuditFile.COUNT_INTERVAL_MS, auditFile::writeCounts);
         this.authorizer = AuthorizerConfig.isOn(config)
                 ? new Authorizer(
                         AuthorizerConfig.superUsers(config),
@@ -92,6 +98,9 @@ final class AuthorizationComponent implements Component {
 
     @Override
     public void start() throws IOException {
+        if (auditCounts != null) {
+            auditCounts.start();
+        }
         String named = config.get(AuthorizerProperties.AUDIT_FILE);
         // The default file is in a log directory, and a broker starts even if one of those has failed.
         if (auditFile != null && named != null) {
@@ -120,6 +129,9 @@ final class AuthorizationComponent implements Component {
 
     @Override
     public CompletableFuture<Void> stop() {
-        return auditFile == null ? CompletableFuture.completedFuture(null) : auditFile.flush();
+        if (auditCounts != null) {
+            auditCounts.stop();
+        }
+        return auditFile == null ? CompletableFuture.completedFuture(null) : auditFile.stop();
     }
 }

@@ -89,7 +89,7 @@ public final class Gatekeeper {
         return answer.whenComplete((response, thrown) -> {
             // A failure is recorded too: a change that timed out may still take effect.
             R outcome = thrown == null ? response : failure(handler, context, request, thrown);
-            for (Change change : handler.changes(request, outcome)) {
+            for (Change change : handler.changes(context, request, outcome)) {
                 audit.record(new AuditEvent.Changed(context.caller(handler.api()), change));
             }
         });

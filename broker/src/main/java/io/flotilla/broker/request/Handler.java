@@ -39,6 +39,11 @@ public interface Handler<Q extends ApiMessage, R extends ApiMessage> {
         return List.of();
     }
 
+    /** Override this form instead if the sender decides whether a request is administrative. */
+    default List<Change> changes(RequestContext context, Q request, R response) {
+        return changes(request, response);
+    }
+
     /** Whether a request concerns only this broker, which then answers it although the API is {@link ApiKey#onController()}. */
     default boolean isLocal(Q request) {
         return false;

@@ -8,6 +8,7 @@ import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.Requester;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ToolClientIds;
 
 /**
  * Who asks, and how.
@@ -92,6 +93,16 @@ public record RequestContext(
     /** The sender, as the audit log names it. */
     public AuditEvent.Caller caller(ApiKey api) {
         return new AuditEvent.Caller(principal, groups, host(), clientId, api.title());
+    }
+
+    /** Whether the client id is that of Flotilla's commands or console. Any client may claim it. */
+    public boolean isFromOwnTool() {
+        return ToolClientIds.COMMANDS.equals(clientId) || ToolClientIds.CONSOLE.equals(clientId);
+    }
+
+    /** Whether the client id is that of such a tool, or the default of Kafka's admin client, which Kafka's tools keep. */
+    public boolean isFromTool() {
+        return clientId != null && (clientId.startsWith("flotilla") || clientId.startsWith("adminclient"));
     }
 
     /** The sender, as ACLs match it. */

@@ -85,8 +85,8 @@ public final class UpToDateHandler<Q extends ApiMessage, R extends ApiMessage> i
     }
 
     @Override
-    public List<Change> changes(Q request, R response) {
-        return handler.changes(request, response);
+    public List<Change> changes(RequestContext context, Q request, R response) {
+        return handler.changes(context, request, response);
     }
 
     @Override

@@ -14,6 +14,11 @@ public final class RedriveGroups {
         return shareGroup + SUFFIX;
     }
 
+    /** Returns the share group of a group that this class {@linkplain #includes includes}. */
+    public static String shareGroupOf(String group) {
+        return group.substring(0, group.length() - SUFFIX.length());
+    }
+
     public static boolean includes(String group) {
         return group.endsWith(SUFFIX);
     }

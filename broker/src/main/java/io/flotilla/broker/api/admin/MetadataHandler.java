@@ -88,7 +88,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         return creator.create(missing.stream().map(TopicCreator::withDefaults).toList())
                 .thenApply(created -> {
                     created.forEach((name, error) -> audit.record(new AuditEvent.Changed(
-                            context.caller(api()), Change.ofTopic(name, "automatic creation", error.code()))));
+                            context.caller(api()), Change.ofAutomaticTopic(name, "automatic creation", error))));
                     outcomes.putAll(created);
                     return answer(context, request, outcomes);
                 });

@@ -15,6 +15,7 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetCommitResponse;
@@ -22,6 +23,9 @@ import io.flotilla.wire.message.RedriveGroups;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -79,7 +83,7 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
                 request.retentionTimeMs(),
                 context.apiVersion() >= GROUP_ID_NOT_FOUND_SINCE,
                 offsets);
-        boolean seeks = isSeek(context, command);
+        boolean seeks = isSeek(context, request) && !RedriveGroups.includes(request.groupId());
         // Offsets are kept in the order they came, so the metadata is looked at again afterwards. Whoever has read a
         // new topic has heard of its leader, who told this broker too, and before the offset was committed.
         return GroupCalls.reply(
@@ -110,15 +114,47 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
     }
 
     /** Consumers that assign their own partitions send the same request all the time, so only the client id tells an operator's tool. */
-    private boolean isSeek(RequestContext context, CommitCommand command) {
-        if (command.generation() >= 0 || RedriveGroups.includes(command.groupId())) {
-            return false;
+    private boolean isSeek(RequestContext context, OffsetCommitRequest request) {
+        return request.generationIdOrMemberEpoch() < 0
+                && (context.isFromTool()
+                        || PauseSetting.of(metadata.image().groupConfigs(request.groupId()))
+                                .indefinite());
+    }
+
+    /** A seek is one change for each outcome. Applications also use Kafka's admin client, some for every commit. */
+    @Override
+    public List<Change> changes(RequestContext context, OffsetCommitRequest request, OffsetCommitResponse response) {
+        if (!isSeek(context, request)) {
+            return List.of();
         }
-        String client = String.valueOf(context.clientId());
-        return client.startsWith("flotilla")
-                || client.startsWith("adminclient")
-                || PauseSetting.of(metadata.image().groupConfigs(command.groupId()))
-                        .indefinite();
+        Map<Short, StringJoiner> steps = new TreeMap<>();
+        for (int t = 0; t < request.topics().size(); t++) {
+            OffsetCommitRequest.Topic asked = request.topics().get(t);
+            for (int p = 0; p < asked.partitions().size(); p++) {
+                OffsetCommitRequest.Partition partition = asked.partitions().get(p);
+                short error = response.topics().get(t).partitions().get(p).errorCode();
+                steps.computeIfAbsent(error, first -> new StringJoiner(", ", "seek ", ""))
+                        .add(name(context, asked) + "-" + partition.partitionIndex() + " to "
+                                + partition.committedOffset());
+            }
+        }
+        steps.remove(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+        return steps.entrySet().stream()
+                .map(outcome -> new Change(
+                        ResourceType.GROUP.name(),
+                        request.groupId(),
+                        outcome.getValue().toString(),
+                        outcome.getKey(),
+                        !context.isFromOwnTool()))
+                .toList();
+    }
+
+    private String name(RequestContext context, OffsetCommitRequest.Topic asked) {
+        if (context.apiVersion() < TOPIC_IDS_SINCE) {
+            return asked.name();
+        }
+        TopicInfo topic = metadata.image().topic(asked.topicId());
+        return topic == null ? asked.topicId().toString() : topic.name();
     }
 
     private static boolean exists(TopicInfo topic, OffsetCommitRequest.Partition partition) {

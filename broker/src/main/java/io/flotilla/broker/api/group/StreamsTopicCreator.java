@@ -69,7 +69,7 @@ public final class StreamsTopicCreator {
     private void ended(RequestContext context, String groupId, long startedNanos, Map<String, ErrorCode> results) {
         results.forEach((name, error) -> audit.record(new AuditEvent.Changed(
                 context.caller(ApiKey.STREAMS_GROUP_HEARTBEAT),
-                Change.ofTopic(name, "internal topic of streams group " + groupId, error.code()))));
+                Change.ofAutomaticTopic(name, "internal topic of streams group " + groupId, error))));
         List<String> failed = results.entrySet().stream()
                 .filter(result -> result.getValue() != ErrorCode.NONE)
                 .map(result -> result.getKey() + " (" + result.getValue().message() + ")")

@@ -109,12 +109,20 @@ public final class AlterShareGroupOffsetsHandler
     @Override
     public List<Change> changes(AlterShareGroupOffsetsRequest request, AlterShareGroupOffsetsResponse response) {
         List<Change> changes = new ArrayList<>();
-        response.responses().forEach(topic -> topic.partitions()
-                .forEach(partition -> changes.add(new Change(
+        // A response has the request's partitions in their order, or none.
+        for (int t = 0; t < response.responses().size(); t++) {
+            Topic topic = response.responses().get(t);
+            for (int p = 0; p < topic.partitions().size(); p++) {
+                AlterShareGroupOffsetsRequest.Partition asked =
+                        request.topics().get(t).partitions().get(p);
+                changes.add(new Change(
                         ResourceType.GROUP.name(),
                         request.groupId(),
-                        "start offset of " + topic.topicName() + "-" + partition.partitionIndex(),
-                        partition.errorCode()))));
+                        "start offset of " + topic.topicName() + "-" + asked.partitionIndex() + ": seek to "
+                                + asked.startOffset(),
+                        topic.partitions().get(p).errorCode()));
+            }
+        }
         return changes.isEmpty()
                 ? List.of(new Change(ResourceType.GROUP.name(), request.groupId(), "", response.errorCode()))
                 : changes;

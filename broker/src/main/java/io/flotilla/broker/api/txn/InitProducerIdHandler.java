@@ -7,12 +7,19 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.AuditEvent;
+import io.flotilla.broker.security.audit.AuditLog;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.txn.ProducerEpoch;
+import io.flotilla.broker.txn.Transaction;
 import io.flotilla.broker.txn.TransactionCoordinators;
+import io.flotilla.broker.txn.TransactionState;
+import io.flotilla.broker.txn.TxnResult;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.InitProducerIdRequest;
 import io.flotilla.wire.message.InitProducerIdResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * InitProducerId (KIP-98): a fresh id with epoch 0 for an idempotent producer, whatever id it had (KIP-360, v3). With a
@@ -26,8 +33,10 @@ public final class InitProducerIdHandler implements Handler<InitProducerIdReques
 
     private final ProducerIds ids;
     private final TransactionCoordinators coordinators;
+    private final AuditLog audit;
 
-    public InitProducerIdHandler(ProducerIds ids, TransactionCoordinators coordinators) {
+    public InitProducerIdHandler(ProducerIds ids, TransactionCoordinators coordinators, AuditLog audit) {
+        this.audit = audit;
         this.ids = ids;
         this.coordinators = coordinators;
     }
@@ -40,15 +49,11 @@ public final class InitProducerIdHandler implements Handler<InitProducerIdReques
         }
         String transactionalId = request.transactionalId();
         if (transactionalId != null) {
-            ProducerEpoch client = new ProducerEpoch(request.producerId(), request.producerEpoch());
-            return coordinators
-                    .run(transactionalId, machine -> machine.calledBy(transactionalId, context.principal())
-                            .initProducer(transactionalId, request.transactionTimeoutMs(), client))
-                    .thenApply(result -> InitProducerIdResponse.builder()
-                            .errorCode(Fencing.code(result.error(), context, FENCED_SINCE))
-                            .producerId(result.producer().id())
-                            .producerEpoch(result.producer().epoch())
-                            .build());
+            return initTransactional(context, request).thenApply(result -> InitProducerIdResponse.builder()
+                    .errorCode(Fencing.code(result.error(), context, FENCED_SINCE))
+                    .producerId(result.producer().id())
+                    .producerEpoch(result.producer().epoch())
+                    .build());
         }
         return ids.next().thenApply(id -> {
             if (id.isEmpty()) {
@@ -56,6 +61,32 @@ public final class InitProducerIdHandler implements Handler<InitProducerIdReques
             }
             return InitProducerIdResponse.builder().producerId(id.getAsLong()).build();
         });
+    }
+
+    /** A tool aborts a transaction by fencing its producer. A producer that restarts does the same, which is no administrative change. */
+    private CompletableFuture<TxnResult> initTransactional(RequestContext context, InitProducerIdRequest request) {
+        String id = request.transactionalId();
+        ProducerEpoch client = new ProducerEpoch(request.producerId(), request.producerEpoch());
+        AtomicReference<Transaction> before = new AtomicReference<>();
+        return coordinators
+                .run(id, machine -> {
+                    before.set(machine.find(id));
+                    return machine.calledBy(id, context.principal())
+                            .initProducer(id, request.transactionTimeoutMs(), client);
+                })
+                .thenApply(result -> {
+                    Transaction found = before.get();
+                    boolean aborts = found != null && found.state() == TransactionState.ONGOING;
+                    if (aborts && client.equals(ProducerEpoch.NONE) && context.isFromTool()) {
+                        Change abort = new Change(
+                                ResourceType.TRANSACTIONAL_ID.name(),
+                                id,
+                                "abort for producer " + found.producerId(),
+                                result.error().code());
+                        audit.record(new AuditEvent.Changed(context.caller(api()), abort));
+                    }
+                    return result;
+                });
     }
 
     @Override

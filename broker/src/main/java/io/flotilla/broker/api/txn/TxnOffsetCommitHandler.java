@@ -15,10 +15,12 @@ import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.txn.ProducerEpoch;
 import io.flotilla.broker.txn.TransactionVerifier;
 import io.flotilla.broker.txn.TxnPartition;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RedriveGroups;
 import io.flotilla.wire.message.TxnOffsetCommitRequest;
 import io.flotilla.wire.message.TxnOffsetCommitResponse;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +89,27 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
                 Access.resource(
                         Operation.WRITE, ResourceType.TRANSACTIONAL_ID, TxnOffsetCommitRequest::transactionalId),
                 Access.resource(Operation.READ, ResourceType.GROUP, TxnOffsetCommitRequest::groupId));
+    }
+
+    /** Each step of a redrive commits its position in the dead-letter topic, in the transaction that sends the jobs. */
+    @Override
+    public List<Change> changes(TxnOffsetCommitRequest request, TxnOffsetCommitResponse response) {
+        if (!RedriveGroups.includes(request.groupId())) {
+            return List.of();
+        }
+        String positions = request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(partition -> topic.name() + "-" + partition.partitionIndex() + " up to "
+                                + partition.committedOffset()))
+                .collect(Collectors.joining(", "));
+        short error = response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(TxnOffsetCommitResponse.Partition::errorCode)
+                .filter(code -> code != ErrorCode.NONE.code())
+                .findFirst()
+                .orElse(ErrorCode.NONE.code());
+        String group = RedriveGroups.shareGroupOf(request.groupId());
+        return List.of(new Change(ResourceType.GROUP.name(), group, "redrive " + positions, error));
     }
 
     @Override

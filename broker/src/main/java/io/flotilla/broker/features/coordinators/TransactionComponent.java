@@ -170,7 +170,7 @@ public final class TransactionComponent implements Component {
                 new TxnOffsetCommitHandler(groups.coordinators(), verifier, parts.metadata(), groups::caughtUp);
         return List.of(
                 new FindCoordinatorHandler(groups.coordinators(), coordinators),
-                new InitProducerIdHandler(producerIds, coordinators),
+                new InitProducerIdHandler(producerIds, coordinators, parts.audit()),
                 new UpToDateHandler<>(
                         addPartitions,
                         parts.assignments()::refreshed,

@@ -22,10 +22,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Appends events to a file as JSON lines, on the executor for blocking work. Memory and disk use are bounded: the file rotates, and
  * events past a limit are counted in a {@code dropped} line. Anyone can cause failed logins and denials, so those have lower limits and
- * cannot crowd changes out of the queue. Thread-safe.
+ * cannot crowd changes out of the queue, and {@link RepeatedEvents} counts their repeats. Thread-safe.
  */
 public final class AuditFile implements AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
+
+    /** The time between two calls of {@link #writeCounts}. */
+    public static final long COUNT_INTERVAL_MS = 60_000;
 
     static final int MAX_REFUSALS_PER_WINDOW = 1_000;
     static final int OLD_FILES = 4;
@@ -53,6 +56,8 @@ public final class AuditFile implements AuditLog {
 
     private final AtomicLong windowStartNanos;
     private final AtomicInteger refusalsInWindow = new AtomicInteger();
+    private final RepeatedEvents repeats = new RepeatedEvents();
+    private volatile boolean stopped;
 
     /**
      * Creates the log without touching the disk.
@@ -87,6 +92,9 @@ public final class AuditFile implements AuditLog {
 
     @Override
     public void record(AuditEvent event) {
+        if (!stopped && repeats.count(event)) {
+            return;
+        }
         boolean fits = event instanceof AuditEvent.Changed
                 ? queuedBytes.get() < MAX_QUEUED_BYTES
                 : queuedBytes.get() < MAX_QUEUED_REFUSAL_BYTES && admitRefusal();
@@ -94,14 +102,35 @@ public final class AuditFile implements AuditLog {
             drop();
             return;
         }
-        String line = AuditLine.of(clock.millis(), brokerId, event);
-        queuedBytes.addAndGet(line.length());
-        lines.add(line);
+        enqueue(AuditLine.fields(event));
         wakeWriter();
     }
 
+    /** Writes the counts of repeated events that are due. While the queue is full, they keep growing instead. */
+    public void writeCounts() {
+        if (queuedBytes.get() < MAX_QUEUED_REFUSAL_BYTES) {
+            repeats.tick(false, this::enqueue);
+        }
+        if (!lines.isEmpty()) {
+            wakeWriter();
+        }
+    }
+
+    /** Writes all counts, and completes like {@link #flush}. Later events each get a line. */
+    public CompletableFuture<Void> stop() {
+        stopped = true;
+        repeats.tick(true, this::enqueue);
+        return flush();
+    }
+
+    private void enqueue(String fields) {
+        String line = AuditLine.of(clock.millis(), brokerId, fields);
+        queuedBytes.addAndGet(line.length());
+        lines.add(line);
+    }
+
     /** Completes, on any thread, when all earlier events are written or dropped. */
-    public CompletableFuture<Void> flush() {
+    CompletableFuture<Void> flush() {
         CompletableFuture<Void> flushed = new CompletableFuture<>();
         flushes.add(flushed);
         wakeWriter();

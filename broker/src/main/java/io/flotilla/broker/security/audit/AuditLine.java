@@ -9,19 +9,21 @@ import org.jspecify.annotations.Nullable;
 final class AuditLine {
     private static final int MAX_TEXT_CHARS = 2048;
 
-    private final StringBuilder json = new StringBuilder("{");
+    private final StringBuilder json = new StringBuilder();
 
-    private AuditLine(long timeMs, int brokerId, String event) {
-        json.append("\"time\":\"")
-                .append(Instant.ofEpochMilli(timeMs))
-                .append("\",\"broker\":")
-                .append(brokerId);
+    private AuditLine(String event) {
         text("event", event);
     }
 
-    static String of(long timeMs, int brokerId, AuditEvent event) {
+    /** Returns a whole line, for fields from this class. */
+    static String of(long timeMs, int brokerId, String fields) {
+        return "{\"time\":\"" + Instant.ofEpochMilli(timeMs) + "\",\"broker\":" + brokerId + fields + "}\n";
+    }
+
+    /** Returns the part of an event's line that follows the time and the broker. */
+    static String fields(AuditEvent event) {
         if (event instanceof AuditEvent.LoginFailed login) {
-            return new AuditLine(timeMs, brokerId, "login_failed")
+            return new AuditLine("login_failed")
                     .text("listener", login.listener())
                     .text("address", login.address())
                     .text("mechanism", login.mechanism())
@@ -30,7 +32,7 @@ final class AuditLine {
                     .end();
         }
         if (event instanceof AuditEvent.Denied denied) {
-            AuditLine line = new AuditLine(timeMs, brokerId, "denied")
+            AuditLine line = new AuditLine("denied")
                     .caller(denied.caller())
                     .text("operation", denied.operation().name())
                     .text("resourceType", denied.resourceType().name())
@@ -39,7 +41,7 @@ final class AuditLine {
         }
         AuditEvent.Changed changed = (AuditEvent.Changed) event;
         Change change = changed.change();
-        return new AuditLine(timeMs, brokerId, "change")
+        return new AuditLine("change")
                 .caller(changed.caller())
                 .text("resourceType", change.resourceType())
                 .text("resource", change.resource())
@@ -48,10 +50,13 @@ final class AuditLine {
                 .end();
     }
 
+    /** Returns the fields of a line that stands for several events; {@code mixed} if they may differ in any field. */
+    static String counted(String fields, long count, boolean mixed) {
+        return fields + ",\"count\":" + count + (mixed ? ",\"mixed\":true" : "");
+    }
+
     static String dropped(long timeMs, int brokerId, long count) {
-        AuditLine line = new AuditLine(timeMs, brokerId, "dropped");
-        line.json.append(",\"count\":").append(count);
-        return line.end();
+        return of(timeMs, brokerId, counted(new AuditLine("dropped").end(), count, false));
     }
 
     private AuditLine caller(AuditEvent.Caller caller) {
@@ -84,6 +89,6 @@ final class AuditLine {
     }
 
     private String end() {
-        return json.append("}\n").toString();
+        return json.toString();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.admin.AdminFixture;
 import io.flotilla.broker.metadata.client.ProducerIds;
+import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.InitProducerIdRequest;
 import io.flotilla.wire.message.InitProducerIdResponse;
@@ -65,8 +66,8 @@ class InitProducerIdHandlerTest {
 
     @Test
     void withoutMetadataLeaderItIsWorthTryingAgain() {
-        InitProducerIdHandler cutOff =
-                new InitProducerIdHandler(new ProducerIds(cluster.loop, 0, AdminFixture.noController()), null);
+        InitProducerIdHandler cutOff = new InitProducerIdHandler(
+                new ProducerIds(cluster.loop, 0, AdminFixture.noController()), null, AuditLog.OFF);
         InitProducerIdResponse response = cluster.ask(cutOff, 5, idempotent());
         assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(response.producerId()).isEqualTo(-1);
@@ -93,7 +94,7 @@ class InitProducerIdHandlerTest {
     }
 
     private static InitProducerIdHandler handler(AdminFixture cluster) {
-        return new InitProducerIdHandler(new ProducerIds(cluster.loop, 0, cluster.channel()), null);
+        return new InitProducerIdHandler(new ProducerIds(cluster.loop, 0, cluster.channel()), null, AuditLog.OFF);
     }
 
     private InitProducerIdResponse ask(int version, InitProducerIdRequest request) {

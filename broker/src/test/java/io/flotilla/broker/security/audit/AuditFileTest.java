@@ -15,7 +15,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AuditFileTest {
     private static final Path FILE = Path.of("/logs/audit.jsonl");
@@ -51,11 +55,10 @@ class AuditFileTest {
     }
 
     @Test
-    void aFloodOfDenialsIsCountedAndCrowdsOutNoChange() throws IOException {
+    void aFloodOfDenialsOfManyUsersIsCountedAndCrowdsOutNoChange() throws IOException {
         AuditFile audit = open(1 << 30);
-        AuditEvent denial = new AuditEvent.Denied(ALICE, Operation.READ, ResourceType.TOPIC, "t", null);
         for (int i = 0; i < AuditFile.MAX_REFUSALS_PER_WINDOW + 500; i++) {
-            audit.record(denial);
+            audit.record(denial("user" + i, "c", "t"));
         }
         audit.record(CHANGE);
         assertThat(lines())
@@ -63,8 +66,90 @@ class AuditFileTest {
                 .anyMatch(line -> line.contains("\"event\":\"change\""))
                 .anyMatch(line -> line.endsWith("\"event\":\"dropped\",\"count\":500}"));
         loop.advance(10_000);
-        audit.record(denial);
+        audit.record(denial("late", "c", "t"));
         assertThat(dropped).isEqualTo(500);
+    }
+
+    @Test
+    void theFirstDenialAppearsAtOnceAndItsRepeatsAreCountedWhateverTheClientId() throws IOException {
+        AuditFile audit = open(1 << 30);
+        for (int i = 0; i < 5_000; i++) {
+            audit.record(denial("bob", "client-" + i, "t"));
+        }
+        assertThat(lines()).singleElement().asString().contains("client-0").doesNotContain("count");
+
+        audit.writeCounts();
+        assertThat(lines()).hasSize(2).last().asString().endsWith("\"resource\":\"t\",\"count\":4999}");
+
+        audit.record(denial("bob", "last", "t"));
+        CompletableFuture<Void> stopped = audit.stop();
+        audit.record(denial("bob", "after", "t"));
+        assertThat(lines()).hasSize(4).element(2).asString().contains("last").endsWith("\"count\":1}");
+        assertThat(stopped).isDone();
+        assertThat(dropped).isZero();
+    }
+
+    @Test
+    void aDenialThatReturnsAfterAQuietPeriodAppearsAtOnceAgain() throws IOException {
+        AuditFile audit = open(1 << 30);
+        audit.record(denial("bob", "c", "t"));
+        for (int i = 0; i < RepeatedEvents.PERIOD_TICKS; i++) {
+            audit.writeCounts();
+        }
+        audit.record(denial("bob", "c", "t"));
+
+        assertThat(lines()).hasSize(2).noneMatch(line -> line.contains("count"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 200, 1_000_000})
+    void oneUserNeitherFillsTheLogInAWeekNorHidesOthers(int names) throws IOException {
+        AuditFile audit = open(1 << 30);
+        int events = 0;
+        for (int minute = 0; minute < 60; minute++) {
+            for (int i = 0; i < 1_200; i++) {
+                audit.record(denial("bob", "client-" + events, "name-" + events++ % names));
+            }
+            audit.record(denial("ann", "c", "t" + minute));
+            audit.writeCounts();
+            loop.advance(AuditFile.COUNT_INTERVAL_MS);
+        }
+        assertThat(audit.stop()).isNotNull();
+
+        List<String> bob =
+                lines().stream().filter(line -> line.contains("User:bob")).toList();
+        assertThat(bob.stream().mapToLong(String::length).sum() * 24 * 7).isLessThan(160L << 20);
+        assertThat(bob.stream().mapToLong(AuditFileTest::count).sum()).isEqualTo(events);
+        assertThat(bob.stream().anyMatch(line -> line.endsWith("\"mixed\":true}")))
+                .isEqualTo(names > 200);
+        assertThat(lines()).filteredOn(line -> line.contains("User:ann")).hasSize(60);
+        assertThat(dropped).isZero();
+    }
+
+    @Test
+    void failedLoginsAndChangesThatMayRepeatAreCountedAndOtherChangesAreNot() throws IOException {
+        AuditFile audit = open(1 << 30);
+        for (int i = 0; i < 3; i++) {
+            audit.loginFailed("SASL", "10.0.0.7", "PLAIN", "bob", "unknown user");
+            audit.record(new AuditEvent.Changed(ALICE, new Change("GROUP", "g", "seek to " + i, (short) 0, true)));
+            audit.record(CHANGE);
+        }
+        audit.writeCounts();
+
+        assertThat(lines())
+                .hasSize(2 + 2 + 3)
+                .anyMatch(line -> line.endsWith("\"unknown user\",\"count\":2}"))
+                .anyMatch(line -> line.contains("seek to 2") && line.endsWith("\"count\":2}"));
+    }
+
+    private static AuditEvent denial(String user, String clientId, String topic) {
+        var caller = new AuditEvent.Caller(Principal.user(user), Groups.NONE, "10.0.0.7", clientId, "Produce");
+        return new AuditEvent.Denied(caller, Operation.WRITE, ResourceType.TOPIC, topic, null);
+    }
+
+    private static long count(String line) {
+        Matcher count = Pattern.compile("\"count\":(\\d+)").matcher(line);
+        return count.find() ? Long.parseLong(count.group(1)) : 1;
     }
 
     @Test
