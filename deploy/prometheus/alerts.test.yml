@@ -164,6 +164,18 @@ tests:
           - {value: 1, labels: '{job="flotilla/gone"}'}
           - {value: 1, labels: '{job="kafka"}'}
 
+  - name: a registry that is 80% full is one alert for the cluster
+    interval: 1m
+    input_series:
+      - {series: 'flotilla_registry_used_percent{job="filling",instance="b1"}', values: 80+0x10}
+      - {series: 'flotilla_registry_used_percent{job="filling",instance="b2"}', values: 80+0x10}
+      - {series: 'flotilla_registry_used_percent{job="fine",instance="b1"}', values: 79+0x10}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {value: 1, labels: '{alertname="FlotillaRegistryFilling",job="filling"}'}
+
   - name: a group never settles if members keep leaving soon after they join, but not during a deployment
     interval: 5m
     input_series:

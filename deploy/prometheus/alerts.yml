@@ -249,6 +249,14 @@ groups:
           summary: A mirror is more than 5 minutes behind
           description: "A failover would lose that much. Unless this is the first copy, resume the link or raise its rate."
 
+      - alert: FlotillaRegistryFilling
+        expr: max by (job) (flotilla_registry_used_percent) >= 80
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The schema registry is nearly full
+          description: "At its limit, it refuses everyone's new schemas. flotilla cluster health names the limit and the largest subject."
+
       - alert: FlotillaTableDelayed
         expr: max by (job, topic) (flotilla_iceberg_delayed) > 0
         for: 5m

@@ -43,4 +43,11 @@ response
     count        int32
     bytes        int64
     largest      []string    # the directory names of the five largest, in that order
+  registryLimits []RegistryLimit tag 12   # the limits of the schema registry that are at least 80% used
+    property     string      # the broker property that sets it
+    unit         string      # what it counts, in the plural
+    used         int64
+    limit        int64
+    largestSubject string    # the subject that uses most; empty if the user may not read it, or if each uses as much
+    largestUsed  int64       # what that subject uses, also if it has no name here; 0 if each uses as much
   recoveredAfterRestore int32 tag 20   # the partitions that it had continue from their most complete copies; 0 after a day

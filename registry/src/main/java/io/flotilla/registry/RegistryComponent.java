@@ -19,6 +19,7 @@ import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.registry.api.Admission;
 import io.flotilla.registry.api.Backend;
+import io.flotilla.registry.api.LimitReport;
 import io.flotilla.registry.api.RequestCounts;
 import io.flotilla.registry.api.RestApi;
 import io.flotilla.registry.log.ClusterTopic;
@@ -45,7 +46,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,6 +67,7 @@ final class RegistryComponent implements Component {
     private final Backend backend;
     private final SchemaChecker checker;
     private final StoredSchemas stored;
+    private final LimitReport limitReport;
     private final RequestCounts counts;
     private final PeriodicTask following;
     private volatile @Nullable HttpServer server;
@@ -101,6 +102,8 @@ final class RegistryComponent implements Component {
         this.writer = new Writer(topic, follower, thread);
         this.capacity = new Capacity(
                 config.get(RegistryProperties.MAX_SCHEMAS), config.get(RegistryProperties.MAX_TOTAL_BYTES));
+        Executor answers = core.scheduler().pool("registry-answer", ANSWER_THREADS);
+        this.limitReport = new LimitReport(this::state, capacity, parsed, answers);
         this.backend = new Backend(
                 core,
                 thread,
@@ -108,35 +111,42 @@ final class RegistryComponent implements Component {
                 writer,
                 parsed,
                 capacity,
-                core.scheduler().pool("registry-answer", ANSWER_THREADS),
+                answers,
                 config.get(RegistryProperties.PARSER_THREADS));
         MemoryPool memory = core.memory().pool(Pool.SCHEMAS);
         memory.setLimit(config.get(RegistryProperties.MAX_TOTAL_BYTES));
         Lease text = memory.lease(0);
         this.following = PeriodicTask.everyAsync(
                 timers, FOLLOW_MS, () -> recent.refresh().handle((state, failure) -> {
-                    text.resize(Objects.requireNonNullElse(follower.current(), RegistryState.EMPTY)
-                            .textSize());
+                    text.resize(state().textSize());
                     return report(failure);
                 }));
         this.counts = new RequestCounts(core.metrics());
         registerGauges(core.metrics());
     }
 
+    private RegistryState state() {
+        return Objects.requireNonNullElse(follower.current(), RegistryState.EMPTY);
+    }
+
     private void registerGauges(Metrics metrics) {
-        Supplier<RegistryState> state = () -> Objects.requireNonNullElse(follower.current(), RegistryState.EMPTY);
         metrics.gauge("flotilla_registry_available", "1 while this broker can read the registry's topic")
                 .follow(() -> "".equals(problem) ? 1 : 0);
         metrics.gauge("flotilla_registry_subjects", "Subjects, soft-deleted ones included")
-                .follow(() -> state.get().subjects().size());
+                .follow(() -> state().subjects().size());
         metrics.gauge("flotilla_registry_versions", "Versions of all subjects, soft-deleted ones included")
-                .follow(() -> state.get().versionCount());
+                .follow(() -> state().versionCount());
         metrics.gauge("flotilla_registry_text_bytes", "Text in all versions and configurations")
-                .follow(() -> state.get().textSize());
+                .follow(() -> state().textSize());
+        metrics.gauge("flotilla_registry_used_percent", "How much of the registry's fullest limit is in use")
+                .follow(() -> capacity.uses(state()).stream()
+                        .mapToLong(Capacity.Use::percent)
+                        .max()
+                        .orElse(0));
         metrics.gauge(
                         "flotilla_registry_skipped_records",
                         "Records of the registry's topic that are malformed or of an unknown type")
-                .follow(() -> state.get().skippedRecords());
+                .follow(() -> state().skippedRecords());
     }
 
     private boolean report(@Nullable Throwable failure) {
@@ -156,7 +166,7 @@ final class RegistryComponent implements Component {
 
     @Override
     public List<Object> sharedServices() {
-        return List.of(stored);
+        return List.of(stored, limitReport);
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -110,6 +111,7 @@ class SecuredTest {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(0)))) {
                 admin.createAcls(List.of(
                                 acl("blind", "*", AclOperation.DESCRIBE, AclPermissionType.DENY),
+                                acl("hidden", "*", AclOperation.DESCRIBE, AclPermissionType.DENY),
                                 write("blind", "*"),
                                 ofGroup("staff", "*", AclPermissionType.ALLOW),
                                 ofGroup("interns", "secret", AclPermissionType.DENY),
@@ -126,6 +128,7 @@ class SecuredTest {
                                 .text())
                         .contains("hidden")
                         .doesNotContain("secret");
+                checkReferences(cluster);
                 checkAuditLog(cluster);
                 admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
                                 "ann", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096), "other-secret")))
@@ -193,7 +196,7 @@ class SecuredTest {
         }
     }
 
-    /** Ann may read {@code orders-key}, but not the schema that it refers to. */
+    /** Ann may read {@code orders-key}, but an ACL denies her the schema that it refers to. */
     private static void checkNothingLeaks(Cluster cluster) {
         String root = "root:root-secret";
         String hidden = Cluster.schema(Cluster.record("H", "{'name':'classified','type':'int'}"));
@@ -238,6 +241,61 @@ class SecuredTest {
             Cluster.Reply reply = as(cluster, "ann:ann-secret", request, request.startsWith("GET") ? "" : probe);
             assertThat(reply.code()).as(request + ": " + reply.text()).isEqualTo(40301);
         }
+    }
+
+    /** Ann may read version 1 of {@code money} once her topic's schema refers to it, but learns nothing of version 2. */
+    private static void checkReferences(Cluster cluster) {
+        String root = "root:root-secret";
+        String ann = "ann:ann-secret";
+        String first = Cluster.schema(Cluster.record("M"));
+        String second = Cluster.schema(Cluster.record("M", "{'name':'classified','type':'int','default':0}"));
+        int firstId = as(cluster, root, "POST /subjects/money/versions", first).id();
+        int secondId =
+                as(cluster, root, "POST /subjects/money/versions", second).id();
+        IntFunction<String> order = version -> Cluster.schema(
+                Cluster.record("Order", "{'name':'m','type':'M'}"),
+                "'references':[{'name':'M','subject':'money','version':" + version + "}]");
+        String register = "POST /subjects/orders-Order/versions";
+        assertThat(as(cluster, ann, register, order.apply(1)).code()).isEqualTo(40301);
+        int orderId = as(cluster, root, register, order.apply(1)).id();
+
+        assertThat(as(cluster, ann, register, order.apply(1)).id()).isEqualTo(orderId);
+        assertThat(as(cluster, ann, "GET /subjects/money/versions/1", "").id()).isEqualTo(firstId);
+        assertThat(as(cluster, ann, "GET /schemas/ids/" + orderId + "?format=resolved", "")
+                        .code())
+                .isEqualTo(200);
+        for (String request : List.of("POST /subjects/money", "POST /subjects/money/versions")) {
+            assertThat(as(cluster, ann, request, first).id()).isEqualTo(firstId);
+            assertThat(List.of(
+                            second,
+                            Cluster.schema("'int'"),
+                            Cluster.schema("", "'metadata':{'properties':{'a':'b'}}"),
+                            "{"))
+                    .allSatisfy(body ->
+                            assertThat(as(cluster, ann, request, body).code()).isEqualTo(40301));
+        }
+        for (String path : List.of(
+                "/subjects/money/versions",
+                "/subjects/money/versions/2",
+                "/subjects/money/versions/3",
+                "/subjects/money/versions/latest",
+                "/config/money",
+                "/schemas/ids/" + secondId)) {
+            assertThat(as(cluster, ann, "GET " + path, "").code()).as(path).isEqualTo(40301);
+        }
+        for (String request : List.of(
+                register,
+                "POST /subjects/orders-Order",
+                "POST /compatibility/subjects/orders-Order/versions?verbose=true")) {
+            for (int version : List.of(2, 3, -1)) {
+                assertThat(as(cluster, ann, request, order.apply(version)).code())
+                        .as(request + " " + version)
+                        .isEqualTo(40301);
+            }
+        }
+        assertThat(as(cluster, ann, "POST /compatibility/subjects/money/versions/1", first)
+                        .code())
+                .isEqualTo(40301);
     }
 
     private static void checkAuditLog(Cluster cluster) {

@@ -416,8 +416,12 @@ public final class BrokerParts {
         return components.recordChecker();
     }
 
-    List<Object> sharedServices() {
-        return components.sharedServices();
+    /** Returns what a component {@linkplain Component#sharedServices offers}; empty while that is off. */
+    public <T> Optional<T> service(Class<T> type) {
+        return components.sharedServices().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
     }
 
     /** See {@link Component#newSchemaMerge}. */

@@ -83,10 +83,7 @@ public final class CoreView implements BrokerCore {
 
     @Override
     public <T> Optional<T> service(Class<T> type) {
-        return parts.sharedServices().stream()
-                .filter(type::isInstance)
-                .map(type::cast)
-                .findFirst();
+        return parts.service(type);
     }
 
     @Override

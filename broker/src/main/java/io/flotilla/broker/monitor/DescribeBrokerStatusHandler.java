@@ -15,6 +15,7 @@ import io.flotilla.wire.message.DescribeBrokerStatusResponse;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.Link;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.Problem;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -34,6 +35,7 @@ public final class DescribeBrokerStatusHandler
     private final Peers peers;
     private final Fitness fitness;
     private final BooleanSupplier cleanupPaused;
+    private final Supplier<Optional<RegistryLimits>> registry;
 
     /** @param ownStatus starts a response with the facts about listeners, the clock and stray logs */
     public DescribeBrokerStatusHandler(
@@ -45,7 +47,8 @@ public final class DescribeBrokerStatusHandler
             DiskTrends disks,
             Peers peers,
             Fitness fitness,
-            BooleanSupplier cleanupPaused) {
+            BooleanSupplier cleanupPaused,
+            Supplier<Optional<RegistryLimits>> registry) {
         this.nodeId = nodeId;
         this.ownStatus = ownStatus;
         this.metadata = metadata;
@@ -55,6 +58,7 @@ public final class DescribeBrokerStatusHandler
         this.peers = peers;
         this.fitness = fitness;
         this.cleanupPaused = cleanupPaused;
+        this.registry = registry;
     }
 
     @Override
@@ -65,15 +69,18 @@ public final class DescribeBrokerStatusHandler
     @Override
     public CompletableFuture<DescribeBrokerStatusResponse> handle(
             RequestContext context, DescribeBrokerStatusRequest request) {
-        return CompletableFuture.completedFuture(ownStatus
+        DescribeBrokerStatusResponse.Builder status = ownStatus
                 .get()
                 .defaultReplicationFactor(defaultReplicationFactor.getAsInt())
                 .problems(problems())
                 .disks(disks.describe())
                 .links(links())
                 .pausedGroups(pausedGroups())
-                .cleanupPaused(cleanupPaused.getAsBoolean())
-                .build());
+                .cleanupPaused(cleanupPaused.getAsBoolean());
+        return registry.get()
+                .map(limits -> limits.nearlyReached(context.principal(), context.permissions()))
+                .orElse(CompletableFuture.completedFuture(List.of()))
+                .thenApply(limits -> status.registryLimits(limits).build());
     }
 
     private List<Problem> problems() {

@@ -145,7 +145,8 @@ public final class AclCheck {
         if (name.contains("*")) {
             return Optional.of(insteadOfStar(name));
         }
-        Matcher illegal = NOT_IN_TOPIC.matcher(name);
+        // The registry's subjects follow topic ACLs, and those of imported files have paths as names.
+        Matcher illegal = NOT_IN_TOPIC.matcher(name.replace("/", ""));
         if (illegal.find()) {
             return Optional.of("no topic name contains '" + illegal.group() + "'");
         }

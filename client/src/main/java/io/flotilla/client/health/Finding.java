@@ -54,6 +54,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "Check the topics' settings, and then run `flotilla cluster config unset log.cleanup.paused`."),
         MEMORY_FULL(Severity.WARNING, ""),
         COORDINATOR_FILLING(Severity.WARNING, ""),
+        REGISTRY_FILLING(Severity.WARNING, ""),
         CERTIFICATE_EXPIRED(Severity.CRITICAL, Kind.RENEW),
         CERTIFICATE_EXPIRING(Severity.WARNING, Kind.RENEW),
         CERTIFICATE_RENEWAL_DUE(Severity.INFO, Kind.RENEW),

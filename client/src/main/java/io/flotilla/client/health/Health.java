@@ -42,6 +42,7 @@ public record Health(List<Finding> findings) {
             PartitionChecks::moves,
             PartitionChecks::leaderPreferences,
             BackupChecks::alerts,
+            RegistryChecks::limits,
             MirrorChecks::links,
             TableChecks::tables);
 

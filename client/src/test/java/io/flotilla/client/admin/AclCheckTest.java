@@ -25,6 +25,7 @@ class AclCheckTest {
             2 | t         | 3 | Group:*       | *          | match nobody
             2 | t         | 3 | User:a        | db.example | match no client
             2 | *         | 3 | User:*        | *          |
+            2 | common/   | 4 | User:*        | *          |
             2 | .         | 4 | Group:ops     | 10.0.0.0/8 |
             3 | a*b c/d:é | 3 | User:CN=*.a.b | ::1        |
             3 | *         | 3 | User:a        | *          |

@@ -15,6 +15,7 @@ import io.flotilla.client.tables.IcebergTable;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.DescribeBackupResponse.Alert;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.message.DescribeBrokerStatusResponse.RegistryLimit;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.StrayLogs;
 import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
@@ -46,6 +47,7 @@ class HealthTest {
     private final List<Integer> blocked = new ArrayList<>();
 
     private final List<StrayLogs> strays = new ArrayList<>();
+    private final Map<Integer, List<RegistryLimit>> registryLimits = new HashMap<>();
     private String clockProblem = "";
     private Presence absence = Presence.DOWN;
     private Partition metadata = new Partition("metadata", 1, ids("123"), ids("123"), List.of(), List.of(), 1);
@@ -358,6 +360,24 @@ class HealthTest {
         assertThat(health.findings().get(1).advice()).contains("`rm -r '/it'\\''s data'/*-stray`");
     }
 
+    @Test
+    void eachLimitOfTheRegistryIsOneFindingFromTheFullestBroker() {
+        registryLimits.put(1, List.of(new RegistryLimit("max", "versions", 40, 50, "a-value", 38)));
+        registryLimits.put(
+                2,
+                List.of(
+                        new RegistryLimit("max", "versions", 40, 40, "a-value", 38),
+                        new RegistryLimit("max", "settings", 32, 40, "", 0),
+                        new RegistryLimit("bytes", "bytes of text", 900, 999, "", 700)));
+
+        assertThat(Health.of(cluster()).status()).isEqualTo(Health.Status.DEGRADED);
+        assertThat(messages())
+                .containsExactly(
+                        "The schema registry is nearly full: it holds 900 of at most 999 bytes of text; the largest subject, which you may not read, has 700",
+                        "The schema registry is nearly full: it holds 32 of at most 40 settings",
+                        "The schema registry is full: it holds 40 of at most 40 versions; the largest subject, a-value, has 38");
+    }
+
     private List<String> messages() {
         return Health.of(cluster()).findings().stream().map(Finding::message).toList();
     }
@@ -404,6 +424,7 @@ class HealthTest {
                                 .problems(id == 1 ? unfit : List.of())
                                 .clockProblem(id == 1 ? clockProblem : "")
                                 .strayLogs(id == 1 ? strays : List.of())
+                                .registryLimits(registryLimits.getOrDefault(id, List.of()))
                                 .build(),
                         id == 1 ? disks : List.of(),
                         id == 1 ? reports : List.of(),

@@ -200,9 +200,11 @@ public final class RegistryAccess {
         }
         // The broker's registry applies the ACLs of the subject's topic, which need not exist.
         String topic = subject.replaceFirst("^:\\.[^:]*:", "").replaceFirst("(?<=.)-(key|value)$", "");
+        // A subject TOPIC-TYPE may also follow TOPIC; the registry decides that by the schema.
+        String shorter = subject.endsWith(topic) ? topic.replaceFirst("(?<=.)-[^-]*$", "") : topic;
         return subject.isEmpty()
                 ? visit.may().onAnyTopic(Operation.WRITE) || visit.may().createTopics()
-                : visit.may().onTopic(Operation.WRITE, topic);
+                : visit.may().onTopic(Operation.WRITE, topic) || visit.may().onTopic(Operation.WRITE, shorter);
     }
 
     private RegistryClient client(Visit visit) {

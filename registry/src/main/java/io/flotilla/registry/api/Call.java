@@ -111,7 +111,7 @@ record Call(
     /** The same, if the caller may read it. */
     Subject readableSubject(RegistryState state) {
         Subject subject = subject(state);
-        rights.requireRead(subject);
+        rights.requireRead(state, subject);
         return subject;
     }
 
@@ -136,7 +136,7 @@ record Call(
         boolean everyContext = prefix.startsWith(EVERY_CONTEXT);
         Subject start = qualify(everyContext ? prefix.substring(EVERY_CONTEXT.length()) : prefix);
         return (everyContext && context == null ? state.subjects().stream() : state.subjectsIn(start.context()))
-                .filter(subject -> subject.name().startsWith(start.name()) && rights.mayRead(subject));
+                .filter(subject -> subject.name().startsWith(start.name()) && rights.mayRead(state, subject));
     }
 
     /** The path's version, or {@link Lookups#LATEST}. */

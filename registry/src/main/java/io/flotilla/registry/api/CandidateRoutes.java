@@ -11,6 +11,7 @@ import io.flotilla.registry.rules.Registration;
 import io.flotilla.registry.state.Content;
 import io.flotilla.registry.state.Json;
 import io.flotilla.registry.state.Mode;
+import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryException.Code;
 import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.state.Subject;
@@ -18,6 +19,7 @@ import io.flotilla.registry.state.Version;
 import io.flotilla.registry.state.VersionKey;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** The routes that take a schema: to register it, to look it up, or to check its compatibility. */
 record CandidateRoutes(Backend backend, Formats formats) {
@@ -33,9 +35,12 @@ record CandidateRoutes(Backend backend, Formats formats) {
 
     private CompletableFuture<?> register(Call call, RegistryState state, long deadline) {
         Subject subject = Call.checked(call.subject(state));
-        call.rights().require(Operation.WRITE, subject);
+        if (!call.rights().mayWrite(state, subject, () -> candidate(call, state, subject, call.body())
+                .typeNames())) {
+            return completedFuture(registered(call, readableMatch(Operation.WRITE, call, state, subject, false)));
+        }
         // An ACL can deny this in spite of WRITE, and responses quote earlier versions.
-        call.rights().requireRead(subject);
+        call.rights().requireRead(state, subject);
         JsonNode body = call.body();
         // Some clients send 0 or -1 for none.
         int id = given(body, "id", state.mode(subject) == Mode.IMPORT ? 0 : 1);
@@ -64,6 +69,34 @@ record CandidateRoutes(Backend backend, Formats formats) {
                         backend.answers);
     }
 
+    /**
+     * Protobuf serializers register and look up each file that they import, also a shared one. So a caller that lacks the right on a
+     * subject still gets the version that equals its schema, if it may read that version. Every other outcome is the same denial.
+     */
+    private Version readableMatch(
+            Operation lacked, Call call, RegistryState state, Subject subject, boolean withDeleted) {
+        Predicate<Version> readable = version -> call.rights().mayRead(state, version.key());
+        Version match;
+        try {
+            match = state.versions(subject, withDeleted).stream().anyMatch(readable) && isPlain(call.body())
+                    ? candidate(call, state, subject, call.body()).find(withDeleted)
+                    : null;
+        } catch (RegistryException mayQuoteTheSubject) {
+            match = null;
+        }
+        if (match == null || !readable.test(match)) {
+            throw call.rights().deny(lacked, subject);
+        }
+        return match;
+    }
+
+    /** Whether a body has its own text, and leaves the id and the version to the registry. */
+    private static boolean isPlain(JsonNode body) {
+        return !body.path("schema").asText("").isBlank()
+                && given(body, "id", 1) == Registration.UNSET
+                && given(body, "version", 1) == Registration.UNSET;
+    }
+
     private static int given(JsonNode body, String field, int lowest) {
         int number = !body.hasNonNull(field)
                 ? Registration.UNSET
@@ -80,7 +113,11 @@ record CandidateRoutes(Backend backend, Formats formats) {
     }
 
     private Object lookUp(Call call, RegistryState state) {
-        Subject subject = call.readableSubject(state);
+        Subject subject = call.subject(state);
+        if (!call.rights().mayRead(state, subject)) {
+            return formats.version(
+                    call, state, readableMatch(Operation.DESCRIBE, call, state, subject, call.flag("deleted")));
+        }
         JsonNode body = call.body();
         if (state.latest(subject, call.flag("deleted")) == null) {
             throw Lookups.subjectNotFound(subject);
@@ -134,7 +171,7 @@ record CandidateRoutes(Backend backend, Formats formats) {
                 subject,
                 content,
                 call.flag("normalize"),
-                call.rights()::requireRead,
+                version -> call.rights().requireRead(state, version),
                 backend.parsers::pause);
     }
 }

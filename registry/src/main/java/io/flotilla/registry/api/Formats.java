@@ -21,7 +21,7 @@ record Formats(ParsedSchemas parsed) {
             return ((ProtobufSchema) parsed.of(state, version)).serialized();
         }
         if (format.equalsIgnoreCase("resolved") && type.equals(SchemaType.AVRO.name())) {
-            parsed.referenced(state, version).forEach(part -> call.rights().requireRead(part.subject()));
+            parsed.referenced(state, version).forEach(part -> call.rights().requireRead(state, part.key()));
             try {
                 return ((AvroSchema) parsed.of(state, version)).resolved();
             } catch (InvalidSchemaException e) {

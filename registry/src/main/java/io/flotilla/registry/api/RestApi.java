@@ -85,7 +85,7 @@ public final class RestApi {
         if (responseType == null) {
             throw Code.NOT_ACCEPTABLE.because("HTTP 406 Not Acceptable");
         }
-        Rights rights = new Rights(caller.principal(), backend.core.permissions(caller));
+        Rights rights = new Rights(caller.principal(), backend.core.permissions(caller), backend.parsed);
         Call call =
                 new Call(request, caller, rights, match.context(), match.variables(), Call.parseQuery(request.query()));
         Routes.Route route = match.route();

@@ -19,7 +19,7 @@ record SchemaRoutes(Formats formats) {
         routes.get(
                 "/schemas/ids/{id}/schema",
                 (call, state) -> new Routes.Verbatim(
-                        200, formats.text(call, state, call.rights().firstReadable(withId(call, state)))));
+                        200, formats.text(call, state, call.rights().firstReadable(state, withId(call, state)))));
         routes.get(
                 "/schemas/ids/{id}/subjects",
                 (call, state) -> call.page(uses(call, state)
@@ -29,7 +29,7 @@ record SchemaRoutes(Formats formats) {
                 "/schemas/ids/{id}/versions",
                 (call, state) -> call.page(uses(call, state).map(Formats::place)));
         routes.get("/schemas/guids/{guid}", this::byGuid);
-        routes.get("/schemas/guids/{guid}/ids", (call, state) -> readable(call, withGuid(call, state))
+        routes.get("/schemas/guids/{guid}/ids", (call, state) -> readable(call, state, withGuid(call, state))
                 .map(version -> Json.object()
                         .put("context", version.subject().context())
                         .put("id", version.id()))
@@ -47,7 +47,7 @@ record SchemaRoutes(Formats formats) {
     }
 
     private Object byId(Call call, RegistryState state) {
-        Version version = call.rights().firstReadable(withId(call, state));
+        Version version = call.rights().firstReadable(state, withId(call, state));
         ObjectNode schema = formats.schema(call, state, version);
         return call.flag("fetchMaxId")
                 ? schema.put("maxId", state.highestId(version.subject().context()))
@@ -55,16 +55,16 @@ record SchemaRoutes(Formats formats) {
     }
 
     private Object byGuid(Call call, RegistryState state) {
-        return formats.schema(call, state, call.rights().firstReadable(withGuid(call, state)));
+        return formats.schema(call, state, call.rights().firstReadable(state, withGuid(call, state)));
     }
 
     private static Stream<Version> uses(Call call, RegistryState state) {
-        return readable(call, withId(call, state)).filter(version -> call.flag("deleted") || !version.deleted());
+        return readable(call, state, withId(call, state)).filter(version -> call.flag("deleted") || !version.deleted());
     }
 
-    private static Stream<Version> readable(Call call, List<Version> versions) {
-        call.rights().firstReadable(versions);
-        return versions.stream().filter(version -> call.rights().mayRead(version.subject()));
+    private static Stream<Version> readable(Call call, RegistryState state, List<Version> versions) {
+        call.rights().firstReadable(state, versions);
+        return versions.stream().filter(version -> call.rights().mayRead(state, version.key()));
     }
 
     /** Returns the versions that have the path's id; first those of the parameter {@code subject}, and live ones before deleted ones. */

@@ -50,6 +50,7 @@ final class ServerRoutes {
                 .filter(context -> context.startsWith(call.text("contextPrefix")))
                 .filter(context -> seesAll
                         || context.equals(Subject.DEFAULT_CONTEXT)
-                        || state.subjectsIn(context).anyMatch(call.rights()::mayRead)));
+                        || state.subjectsIn(context)
+                                .anyMatch(subject -> call.rights().mayRead(state, subject))));
     }
 }

@@ -18,18 +18,18 @@ import java.util.stream.Collectors;
 /** The routes under {@code /config}, {@code /mode} and {@code /reserved-ids}. Without a subject, they concern the context. */
 record SettingRoutes(Backend backend) {
     void addTo(Routes routes) {
-        routes.add("PUT /reserved-ids", Routes.Needs.STATE, (call, state) -> reserveIds(call));
+        routes.add("PUT /reserved-ids", Routes.Needs.STATE, this::reserveIds);
         for (String scope : List.of("", "/{subject}")) {
             routes.get("/config" + scope, SettingRoutes::config);
-            routes.add("PUT /config" + scope, Routes.Needs.STATE, (call, state) -> putConfig(call));
+            routes.add("PUT /config" + scope, Routes.Needs.STATE, this::putConfig);
             routes.add("DELETE /config" + scope, Routes.Needs.STATE, (call, state) -> {
-                Subject subject = changeable(call);
+                Subject subject = changeable(call, state);
                 return backend.change(call, subject, "delete config", edit -> Configs.delete(edit, subject));
             });
             routes.get("/mode" + scope, SettingRoutes::mode);
-            routes.add("PUT /mode" + scope, Routes.Needs.STATE, (call, state) -> putMode(call));
+            routes.add("PUT /mode" + scope, Routes.Needs.STATE, this::putMode);
             routes.add("DELETE /mode" + scope, Routes.Needs.STATE, (call, state) -> {
-                Subject subject = changeable(call);
+                Subject subject = changeable(call, state);
                 return backend.change(call, subject, "delete mode", edit -> json(Modes.delete(edit, subject)));
             });
         }
@@ -43,7 +43,7 @@ record SettingRoutes(Backend backend) {
 
     private static Object config(Call call, RegistryState state) {
         Subject subject = call.scope();
-        call.rights().requireRead(subject);
+        call.rights().requireRead(state, subject);
         ObjectNode config = inherits(call) ? state.config(subject) : state.ownConfig(subject);
         if (config == null) {
             throw Code.CONFIG_NOT_FOUND.because(
@@ -54,15 +54,15 @@ record SettingRoutes(Backend backend) {
 
     private static Object mode(Call call, RegistryState state) {
         Subject subject = call.scope();
-        call.rights().requireRead(subject);
+        call.rights().requireRead(state, subject);
         if (!inherits(call) && state.ownMode(subject) == null) {
             throw Code.MODE_NOT_FOUND.because("Subject '" + subject + "' does not have subject-level mode configured");
         }
         return json(state.mode(subject));
     }
 
-    private CompletableFuture<?> putConfig(Call call) {
-        Subject subject = Call.checked(changeable(call));
+    private CompletableFuture<?> putConfig(Call call, RegistryState state) {
+        Subject subject = Call.checked(changeable(call, state));
         ObjectNode changes = Configs.checked(call.body());
         String detail = changes.properties().stream()
                 .map(field -> field.getKey()
@@ -73,8 +73,8 @@ record SettingRoutes(Backend backend) {
         return backend.change(call, subject, detail, edit -> Configs.update(edit, subject, changes, backend.capacity));
     }
 
-    private CompletableFuture<?> putMode(Call call) {
-        Subject subject = Call.checked(changeable(call));
+    private CompletableFuture<?> putMode(Call call, RegistryState state) {
+        Subject subject = Call.checked(changeable(call, state));
         String name = call.body().path("mode").asText("");
         Mode mode = Arrays.stream(Mode.values())
                 .filter(known -> known.name().equalsIgnoreCase(name))
@@ -88,8 +88,8 @@ record SettingRoutes(Backend backend) {
                 edit -> json(Modes.set(edit, subject, mode, call.flag("force"), backend.capacity)));
     }
 
-    private CompletableFuture<?> reserveIds(Call call) {
-        Subject context = Call.checked(changeable(call));
+    private CompletableFuture<?> reserveIds(Call call, RegistryState state) {
+        Subject context = Call.checked(changeable(call, state));
         int id = Call.integer(call.body().path("maxId").asText()).orElse(-1);
         if (id < 0) {
             throw Code.UNPROCESSABLE.because("The field maxId must be a whole number from 0 to 2^31-1");
@@ -98,8 +98,8 @@ record SettingRoutes(Backend backend) {
                 .put("maxId", Registration.reserveIds(edit, context.context(), id)));
     }
 
-    private static Subject changeable(Call call) {
-        call.rights().require(Operation.ALTER_CONFIGS, call.scope());
+    private static Subject changeable(Call call, RegistryState state) {
+        call.rights().require(Operation.ALTER_CONFIGS, state, call.scope());
         return call.scope();
     }
 

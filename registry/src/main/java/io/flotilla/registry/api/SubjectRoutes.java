@@ -7,6 +7,7 @@ import io.flotilla.registry.state.RegistryException.Code;
 import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.state.Subject;
 import io.flotilla.registry.state.Version;
+import io.flotilla.registry.state.VersionKey;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,14 +53,17 @@ record SubjectRoutes(Backend backend, Formats formats) {
 
     private static Version version(Call call, RegistryState state, boolean withDeleted) {
         int number = call.version();
-        return Lookups.version(state, call.readableSubject(state), number, withDeleted);
+        Subject subject = call.subject(state);
+        // No version has the number LATEST, so that needs the right on the subject.
+        call.rights().requireRead(state, new VersionKey(subject, number));
+        return Lookups.version(state, subject, number, withDeleted);
     }
 
     private static Object referrers(Call call, RegistryState state) {
         return call.page(state.referrers(
                         version(call, state, call.version() != Lookups.LATEST).key())
                 .filter(referrer -> (call.flag("deleted") || !referrer.deleted())
-                        && call.rights().mayRead(referrer.subject()))
+                        && call.rights().mayRead(state, referrer.key()))
                 .map(Version::id)
                 .distinct()
                 .sorted());
@@ -81,7 +85,7 @@ record SubjectRoutes(Backend backend, Formats formats) {
 
     private CompletableFuture<?> deleteSubject(Call call, RegistryState state) {
         Subject subject = call.subject(state);
-        call.rights().require(Operation.DELETE, subject);
+        call.rights().require(Operation.DELETE, state, subject);
         boolean permanent = call.flag("permanent");
         return backend.change(
                 call,
@@ -93,7 +97,7 @@ record SubjectRoutes(Backend backend, Formats formats) {
     private CompletableFuture<?> deleteVersion(Call call, RegistryState state) {
         int number = call.version();
         Subject subject = call.subject(state);
-        call.rights().require(Operation.DELETE, subject);
+        call.rights().require(Operation.DELETE, state, subject);
         boolean permanent = call.flag("permanent");
         String detail = "delete version " + call.variable("version") + (permanent ? " permanently" : "");
         return backend.change(call, subject, detail, edit -> Deletions.version(edit, subject, number, permanent));

@@ -40,7 +40,7 @@ public final class Candidate {
     private final Subject subject;
     private final ObjectNode config;
     private final boolean normalize;
-    private final Consumer<Subject> readable;
+    private final Consumer<VersionKey> readable;
     private final Runnable pause;
 
     /** As sent, with the references' versions resolved. */
@@ -57,7 +57,7 @@ public final class Candidate {
     /**
      * Resolves the references.
      *
-     * @param readable throws unless the user may read a subject; gets every subject that is referred to, or that a reason may quote
+     * @param readable throws unless the user may read a version; gets every version that is referred to, or that a reason may quote
      * @param pause runs before each earlier version is compared, so that a long history holds up no other client
      */
     public Candidate(
@@ -66,7 +66,7 @@ public final class Candidate {
             Subject subject,
             Content request,
             boolean normalize,
-            Consumer<Subject> readable,
+            Consumer<VersionKey> readable,
             Runnable pause) {
         this.parsed = parsed;
         this.state = state;
@@ -75,9 +75,7 @@ public final class Candidate {
         this.pause = pause;
         this.config = state.config(subject);
         this.normalize = normalize || config.path("normalize").asBoolean();
-        request.references()
-                .forEach(reference ->
-                        readable.accept(reference.target(subject.context()).subject()));
+        request.references().forEach(reference -> readable.accept(reference.target(subject.context())));
         Version latest = state.latest(subject, false);
         this.sent = completed(request, latest);
         long next = latest == null ? 1 : state.versions(subject).lastKey() + 1L;
@@ -89,7 +87,7 @@ public final class Candidate {
             throw invalid(e);
         }
         this.referenced = sources.referenced();
-        referenced.forEach(version -> readable.accept(version.subject()));
+        referenced.forEach(version -> readable.accept(version.key()));
     }
 
     /** A request with only metadata or rules takes the latest version's schema. A reference to version -1 means the latest. */
@@ -181,6 +179,11 @@ public final class Candidate {
                 && (sent.ruleSet() == null || Objects.equals(other.ruleSet(), merged.ruleSet()));
     }
 
+    /** The {@linkplain Schema#names record types} that the schema declares. */
+    public List<String> typeNames() {
+        return lenient().names();
+    }
+
     /** Returns why the schema may not follow the subject's versions; empty if it may. */
     public List<String> problems() {
         return problems(state.versions(subject, false));
@@ -221,7 +224,7 @@ public final class Candidate {
             List<String> problems = level.check(
                     candidate, List.of(new Compatibility.Version(old.number(), withPolicy(parsed.of(state, old)))));
             if (!problems.isEmpty()) {
-                parsed.referenced(state, old).forEach(version -> readable.accept(version.subject()));
+                parsed.referenced(state, old).forEach(version -> readable.accept(version.key()));
                 return problems;
             }
         }

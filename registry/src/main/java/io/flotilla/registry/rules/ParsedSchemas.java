@@ -22,13 +22,17 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntSupplier;
 
 /** Parses schemas with their references, and remembers the registered ones. Thread-safe; never call it on an event loop. */
 public final class ParsedSchemas {
     /** In characters of source text; a parsed schema takes some tens of bytes for each. */
     private static final long MAX_CACHED_CHARS = 2 << 20;
+
+    private static final int MAX_CACHED_NAMES = 200_000;
 
     /** The texts by which schemas are compared. */
     enum Form {
@@ -56,6 +60,13 @@ public final class ParsedSchemas {
             .executor(Runnable::run)
             .maximumWeight(MAX_CACHED_CHARS)
             .<Content, Parsed>weigher((content, parsed) -> parsed.chars())
+            .build();
+
+    private final Cache<Content, List<String>> typeNames = Caffeine.newBuilder()
+            .weakKeys()
+            .executor(Runnable::run)
+            .maximumWeight(MAX_CACHED_NAMES)
+            .<Content, List<String>>weigher((content, names) -> 1 + names.size())
             .build();
 
     /** Comparing with a digest needs no parsed schema. */
@@ -95,6 +106,25 @@ public final class ParsedSchemas {
             schemas.put(version.content(), parsed);
         }
         return parsed.schema();
+    }
+
+    /** Returns the {@linkplain Schema#names record types} that a version declares; none if it does not parse. */
+    public List<String> typeNames(RegistryState state, Version version) {
+        List<String> names = typeNames.getIfPresent(version.content());
+        if (names == null) {
+            try {
+                names = of(state, version).names();
+            } catch (RegistryException e) {
+                return List.of();
+            }
+            typeNames.put(version.content(), names);
+        }
+        return names;
+    }
+
+    /** Like {@link #typeNames}, but returns none rather than parse, so an event loop may call it. */
+    public List<String> cachedTypeNames(Version version) {
+        return Objects.requireNonNullElse(typeNames.getIfPresent(version.content()), List.of());
     }
 
     /** Returns the versions that a registered one refers to, directly or not. */

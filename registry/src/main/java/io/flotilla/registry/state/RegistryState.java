@@ -239,6 +239,14 @@ public final class RegistryState {
         return textSize;
     }
 
+    /** The characters in one subject's versions and configuration. */
+    public long textSize(Subject subject) {
+        return configs.getOrDefault(subject, "").length()
+                + versions(subject).values().stream()
+                        .mapToLong(version -> version.content().size())
+                        .sum();
+    }
+
     /** Records that were malformed or of an unknown type. */
     public long skippedRecords() {
         return skippedRecords;

@@ -1,11 +1,7 @@
 package io.flotilla.registry.validation;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flotilla.broker.config.properties.SubjectStrategy;
 import io.flotilla.registry.rules.ParsedSchemas;
-import io.flotilla.registry.state.Content;
-import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.state.Subject;
 import io.flotilla.registry.state.Version;
@@ -16,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the version that a record's schema id names in the subject that its topic requires. Thread-safe. */
 final class Subjects {
-    private static final int MAX_CACHED_NAMES = 200_000;
     private static final int MAX_QUICK_NAMES = 100;
 
     /**
@@ -37,14 +32,6 @@ final class Subjects {
 
     private final ParsedSchemas parsed;
 
-    /** Weak keys compare by identity. */
-    private final Cache<Content, List<String>> typeNames = Caffeine.newBuilder()
-            .weakKeys()
-            .executor(Runnable::run)
-            .maximumWeight(MAX_CACHED_NAMES)
-            .<Content, List<String>>weigher((content, names) -> 1 + names.size())
-            .build();
-
     Subjects(ParsedSchemas parsed) {
         this.parsed = parsed;
     }
@@ -63,7 +50,7 @@ final class Subjects {
                 ? state.withId(Subject.DEFAULT_CONTEXT, number.id())
                 : state.withGuid(((SchemaId.Guid) id).guid());
         List<String> names = anywhere.findFirst()
-                .map(version -> typeNames(state, version, quick))
+                .map(version -> quick ? parsed.cachedTypeNames(version) : parsed.typeNames(state, version))
                 .orElse(List.of());
         String prefix = rule.strategy() == SubjectStrategy.RECORD_NAME ? "" : rule.topic() + "-";
         for (String name : quick && names.size() > MAX_QUICK_NAMES ? names.subList(0, MAX_QUICK_NAMES) : names) {
@@ -73,20 +60,6 @@ final class Subjects {
             }
         }
         return null;
-    }
-
-    private List<String> typeNames(RegistryState state, Version version, boolean quick) {
-        List<String> names = typeNames.getIfPresent(version.content());
-        if (names != null || quick) {
-            return names == null ? List.of() : names;
-        }
-        try {
-            names = parsed.of(state, version).names();
-        } catch (RegistryException e) {
-            return List.of();
-        }
-        typeNames.put(version.content(), names);
-        return names;
     }
 
     private static @Nullable Version findUnder(RegistryState state, String name, SchemaId id) {

@@ -18,6 +18,7 @@ import io.flotilla.broker.maintenance.RestoreRecovery;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.monitor.DescribeBrokerStatusHandler;
 import io.flotilla.broker.monitor.DiskTrends;
+import io.flotilla.broker.monitor.RegistryLimits;
 import io.flotilla.broker.monitor.StrayReport;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
@@ -84,7 +85,8 @@ public final class ReplicaComponent implements Component {
                         trends,
                         parts.peers(),
                         parts.fitness(),
-                        () -> parts.layers(parts.metadata().image()).value(LogProperties.CLEANUP_PAUSED)),
+                        () -> parts.layers(parts.metadata().image()).value(LogProperties.CLEANUP_PAUSED),
+                        () -> parts.service(RegistryLimits.class)),
                 new DescribeReplicasHandler(
                         parts.config().nodeId(),
                         parts.metadata(),

@@ -56,6 +56,24 @@ public final class Permissions {
                 || authorizer.decide(requester, operation, type, name).allowed();
     }
 
+    /** Whether an ACL allows a right, as opposed to a default or {@code super.users}. Not audited. */
+    public boolean isAllowedByAcl(Operation operation, ResourceType type, String name) {
+        Acl acl = decidingAcl(operation, type, name);
+        return acl != null && acl.allows();
+    }
+
+    /** Whether an ACL denies a right, as opposed to no ACL allowing it. Not audited. */
+    public boolean isDeniedByAcl(Operation operation, ResourceType type, String name) {
+        Acl acl = decidingAcl(operation, type, name);
+        return acl != null && !acl.allows();
+    }
+
+    private @Nullable Acl decidingAcl(Operation operation, ResourceType type, String name) {
+        return authorizer == null
+                ? null
+                : authorizer.decide(requester, operation, type, name).acl();
+    }
+
     /** Whether the sender has a right on the cluster. Not audited. */
     public boolean hasOnCluster(Operation operation) {
         return has(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
