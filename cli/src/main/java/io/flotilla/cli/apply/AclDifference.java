@@ -127,7 +127,7 @@ final class AclDifference {
         return isOnCluster(acl) && (acl.operation() == Operation.ALTER || acl.operation() == Operation.ALL);
     }
 
-    private static String describe(Acl acl) {
+    static String describe(Acl acl) {
         return "%s %s %s on %s %s%s"
                 .formatted(
                         acl.allows() ? "allow" : "deny",

@@ -1,5 +1,7 @@
 package io.flotilla.cli.apply;
 
+import java.util.stream.Stream;
+import java.util.Map;
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
@@ -38,6 +40,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ApplyCommand implements Callable<Integer> {
     private static final int DIFFERS = 3;
+    private static final int MAX_LISTED = 20;
 
     private final InputStream in;
 
@@ -75,6 +78,12 @@ public final class ApplyCommand implements Callable<Integer> {
     private List<String> scope = new ArrayList<>();
 
     @Option(
+            names = "--only",
+            paramLabel = "PREFIX",
+            description = "Refuse a file with anything outside this prefix, and prune only within it. Repeatable.")
+    private List<String> only = new ArrayList<>();
+
+    @Option(
             names = "--allow-lockout",
             description = "Allow changes that take the right to manage ACLs from a principal.")
     private boolean allowsLockout;
@@ -90,11 +99,16 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Usage usage = new Usage(spec);
         usage.requireAtMostOne("--yes", "--check");
-        usage.require(scope.isEmpty() || !pruned.isEmpty(), "--scope limits --prune, which is missing");
+        usage.require(scope.isEmpty() || !pruned.isEmpty(), "--scope limits --prune, which is missing; --only limits the whole file");
         usage.require(!scope.contains(""), "--scope must not be empty");
+        usage.require(!only.contains(""), "--only must not be empty");
+        usage.require(scope.stream().allMatch(new Scope(only)::covers), "--scope must lie within --only");
         Definitions definitions = DefinitionsReader.read(files, in);
+        refuseOutside(new Scope(only), definitions);
+        Scope pruning = new Scope(scope.isEmpty() ? only : scope);
         try (KafkaClient client = cluster.connect()) {
-            Plan plan = new Planner(client, definitions, Set.copyOf(pruned), new Scope(scope)).plan(allowsLockout);
+            Plan plan = new Planner(client, definitions, Set.copyOf(pruned), pruning).plan(allowsLockout);
+            warnOfOutside(definitions, plan);
             usage.warnOfIgnored(
                     SettingScope.TOPIC, plan.namesSetBy(Change.Step.CREATE_TOPIC, Change.Step.ALTER_SETTINGS));
             usage.warnOfIgnored(SettingScope.GROUP, plan.namesSetBy(Change.Step.ALTER_GROUP));
@@ -105,6 +119,37 @@ public final class ApplyCommand implements Callable<Integer> {
             report(plan);
             return (check || yes) && plan.differs() ? DIFFERS : 0;
         }
+    }
+
+    private static void refuseOutside(Scope allowed, Definitions file) {
+        List<String> outside = Stream.concat(
+                        file.scope().prefixes().stream().filter(prefix -> !allowed.covers(prefix)).map(prefix -> "scope " + prefix),
+                        OutOfScope.find(file, allowed).stream().map(OutOfScope::toString))
+                .toList();
+        if (!outside.isEmpty()) {
+            throw new CommandException("the file reaches outside --only " + Escapes.line(String.join(", ", allowed.prefixes())) + ":\n"
+                    + list(outside) + "\nRemove these from the file, or allow their prefix with another --only. Nothing was changed.");
+        }
+    }
+
+    /** Of several documents, some may have no scope on purpose, so then only the option counts. */
+    private void warnOfOutside(Definitions file, Plan plan) {
+        Scope named = scope.isEmpty() && only.isEmpty() && file.parts().isEmpty() ? file.scope() : new Scope(scope);
+        Map<String, List<Change>> byName = plan.changes.stream().collect(Collectors.groupingBy(Change::name));
+        List<String> changed = OutOfScope.find(file, named).stream()
+                .filter(part -> (part.name() == null ? plan.changes : byName.getOrDefault(part.name(), List.of()))
+                        .stream().anyMatch(part::isAppliedBy))
+                .map(OutOfScope::toString)
+                .toList();
+        if (!changed.isEmpty()) {
+            spec.commandLine().getErr().println(
+                    "warning: a scope limits only pruning, and the file changes these outside it; --only would refuse that:\n" + list(changed));
+        }
+    }
+
+    private static String list(List<String> items) {
+        return items.stream().limit(MAX_LISTED).map(item -> "  " + Escapes.line(item)).collect(Collectors.joining("\n"))
+                + (items.size() > MAX_LISTED ? "\n  and " + (items.size() - MAX_LISTED) + " more" : "");
     }
 
     private void report(Plan plan) {

@@ -265,6 +265,49 @@ class ApplyTest extends CommandFixture {
         expect(0, "admin", brief, "");
     }
 
+    @Test
+    void onlyRefusesAFileWithAnythingOutsideItsPrefix() {
+        String own = "topics: {s.new: }\n---\n";
+        Map<String, String> outside = Map.ofEntries(
+                Map.entry("topics: {b.x: }", "topic b.x"),
+                Map.entry("topics: {s.x: {settings: {iceberg.table: b_x}}}", "iceberg.table=b_x"),
+                Map.entry("topics: {s.x: {settings: {iceberg.table: s_b.x}}}", "iceberg.table=s_b.x"),
+                Map.entry("groups: {b.g: }", "group b.g"),
+                Map.entry("groups: {s.g: {settings: {errors.deadletterqueue.topic.name: dlq.b}}}", "name=dlq.b"),
+                Map.entry("acls: [{principal: 'User:s', topic-prefix: s, allow: [read]}]", "on topic-prefix s"),
+                Map.entry("acls: [{principal: 'User:s', group: '*', deny: [read]}]", "on group *"),
+                Map.entry("acls: [{principal: 'User:s', cluster: kafka-cluster, allow: [alter]}]", "on cluster"),
+                Map.entry("quotas: [{user: b, client-id: s.app, producer_byte_rate: 1}]", "quota user"),
+                Map.entry("quotas: [{default-user: true, producer_byte_rate: 1}]", "quota default-user"),
+                Map.entry("topic-rules: []", "topic-rules"),
+                Map.entry("scope: [s., b.]", "scope b."));
+        outside.forEach((part, named) -> {
+            expect(1, "admin", own + part, "--yes --only s. --only kafka");
+            assertThat(err()).contains("outside --only s.", named, "Nothing was changed");
+        });
+        assertThat(export("admin", "s.")).doesNotContain("s.new");
+        expect(2, "admin", own, "--only s. --prune topics --scope b.");
+    }
+
+    @Test
+    void onlyLimitsPruningAndAScopeWarnsOfChangesOutsideIt() {
+        String both = "topics: {s.old: , b.x: }";
+        expect(0, "admin", both, "--yes --prune topics --scope s.");
+        assertThat(err()).contains("limits only pruning", "topic b.x").doesNotContain("topic s.old");
+        expect(0, "admin", both, "--yes --prune topics --scope s.");
+        assertThat(err()).doesNotContain("limits only pruning");
+        expect(0, "admin", "scope: s.\ntopics: {b.x: {partitions: 2}}", "");
+        assertThat(err()).contains("limits only pruning", "topic b.x");
+
+        expect(0, "admin", """
+                topics: {s.new: , dlq.s.jobs: {settings: {errors.deadletterqueue.group.enable: true}}}
+                groups: {s.g: {settings: {errors.deadletterqueue.topic.name: dlq.s.jobs}}}
+                acls: [{principal: 'User:b', topic-prefix: s., allow: [read]}]
+                """, "--yes --prune topics --only s. --only dlq.s.");
+        assertThat(export("admin", "s.")).contains("s.new").doesNotContain("s.old");
+        assertThat(export("admin", "b.")).contains("b.x");
+    }
+
     private void expect(int exitCode, String user, String file, String options) {
         int found = run(user, "apply " + write("cluster.yaml", file) + " " + options);
         assertThat(found).as(out() + err()).isEqualTo(exitCode);
