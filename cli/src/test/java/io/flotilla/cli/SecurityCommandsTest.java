@@ -123,7 +123,7 @@ class SecurityCommandsTest extends CommandFixture {
         prints("GROUP", "group list", login("bob", "second"));
         fails("the password is wrong", "topic list", login("bob", "first"));
         prints("Deleted user bob", "user delete bob");
-        assertThat(err()).contains("open connections keep their rights");
+        assertThat(err()).contains("close the user's connections");
         fails("there is no user bob", "user delete bob");
     }
 

@@ -17,6 +17,7 @@ public final class Authenticator {
     private final Map<String, Supplier<SaslExchange>> mechanisms;
     private final LoginEvents events;
     private final Clock clock;
+    private final UserSessions sessions;
     private final Supplier<RequestLogins> requestLogins;
 
     Authenticator(
@@ -24,12 +25,14 @@ public final class Authenticator {
             Map<String, Supplier<SaslExchange>> mechanisms,
             LoginEvents events,
             Clock clock,
+            UserSessions sessions,
             Supplier<RequestLogins> requestLogins) {
         this.requestLogins = requestLogins;
         this.settings = settings;
         this.mechanisms = mechanisms;
         this.events = events;
         this.clock = clock;
+        this.sessions = sessions;
     }
 
     /** The listener's settings. */
@@ -47,9 +50,9 @@ public final class Authenticator {
         return settings.get(SaslProperties.FAILURE_DELAY_MS);
     }
 
-    /** Returns the SASL state for a new connection from this IP address. */
-    public SaslSession newSession(String address) {
-        return new SaslSession(settings, mechanisms, address, events, clock);
+    /** Returns the SASL state for a new connection from this IP address. {@code close} runs on any thread if its user is deleted. */
+    public SaslSession newSession(String address, Runnable close) {
+        return new SaslSession(settings, mechanisms, address, events, clock, sessions, close);
     }
 
     /** Returns a new checker for the credentials of HTTP requests. */

@@ -31,6 +31,7 @@ public final class Authenticators {
     private final Clock clock;
     private final RandomSource random;
     private final LoginWorkers workers;
+    private final UserSessions sessions;
     private final List<IssuerKeys> issuers = new CopyOnWriteArrayList<>();
     private final Map<ListenerSettings, Authenticator> byListener = new ConcurrentHashMap<>();
 
@@ -48,6 +49,7 @@ public final class Authenticators {
         this.scheduler = scheduler;
         this.clock = clock;
         this.random = random;
+        this.sessions = new UserSessions(users);
         this.workers = new LoginWorkers(scheduler.blocking(), scheduler.loops() > 4 ? 2 : 1);
     }
 
@@ -71,7 +73,7 @@ public final class Authenticators {
                 }
             }
         }
-        return new Authenticator(settings, mechanisms, events, clock, () -> requestLogins(settings, mechanisms));
+        return new Authenticator(settings, mechanisms, events, clock, sessions, () -> requestLogins(settings, mechanisms));
     }
 
     /** A password that would pass SCRAM passes too. PLAIN checks the same users, unless it has a table of its own. */
@@ -94,6 +96,11 @@ public final class Authenticators {
                 users,
                 events,
                 random.secretBytes(NONCE_BYTES));
+    }
+
+    /** Closes the connections of stored users that have no credential any more. Call this whenever the users change. */
+    public void usersChanged() {
+        sessions.closeDeleted();
     }
 
     /** Stops the periodic fetches of keys. */

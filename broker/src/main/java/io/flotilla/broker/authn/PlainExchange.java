@@ -20,14 +20,16 @@ import java.util.function.Supplier;
 /** Logins with PLAIN (RFC 4616). An unknown user costs as much time as a wrong password. Stateless and thread-safe. */
 final class PlainExchange implements SaslExchange {
     private final BiFunction<Plain, String, CompletableFuture<SaslStep>> check;
+    private final boolean stored;
 
-    private PlainExchange(BiFunction<Plain, String, CompletableFuture<SaslStep>> check) {
+    private PlainExchange(boolean stored, BiFunction<Plain, String, CompletableFuture<SaslStep>> check) {
+        this.stored = stored;
         this.check = check;
     }
 
     /** Checks passwords against a fixed table. */
     static PlainExchange against(Map<String, Secret> passwords) {
-        return new PlainExchange((message, address) -> {
+        return new PlainExchange(false, (message, address) -> {
             Secret expected = passwords.get(message.user());
             // Digests, so that the time does not depend on the length either.
             boolean equal = MessageDigest.isEqual(
@@ -38,7 +40,7 @@ final class PlainExchange implements SaslExchange {
 
     /** Checks passwords against the cluster's SCRAM credentials, which takes a key derivation. */
     static PlainExchange against(Supplier<Optional<ScramUsers>> users, LoginWorkers workers) {
-        return new PlainExchange((message, address) -> users.get()
+        return new PlainExchange(true, (message, address) -> users.get()
                 .map(known -> workers.submit(address, () -> derive(message, known)))
                 .orElse(completedFuture(ScramExchange.NOT_LOADED)));
     }
@@ -50,6 +52,11 @@ final class PlainExchange implements SaslExchange {
                 ? check.apply(message, address)
                 : completedFuture(
                         SaslStep.Failure.of(message.user(), "the authorization id differs from the user name"));
+    }
+
+    @Override
+    public boolean provesStoredUser() {
+        return stored;
     }
 
     /** Always derives both keys, so that the time does not tell which credentials a user has. */

@@ -13,4 +13,9 @@ interface SaslExchange {
      * @throws MalformedTokenException if the token is not a message of this mechanism
      */
     CompletableFuture<SaslStep> evaluate(byte[] token, String address);
+
+    /** Whether a success proves one of the cluster's stored users, and not a user of the same name from elsewhere. */
+    default boolean provesStoredUser() {
+        return false;
+    }
 }

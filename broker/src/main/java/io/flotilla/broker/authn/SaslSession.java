@@ -32,6 +32,8 @@ public final class SaslSession {
     private final String address;
     private final LoginEvents events;
     private final Clock clock;
+    private final UserSessions sessions;
+    private final Runnable close;
 
     private String mechanism = "none";
     /** Null unless a login is under way. */
@@ -39,6 +41,7 @@ public final class SaslSession {
     /** Null until the first login succeeds. */
     private @Nullable String user;
 
+    private boolean closed;
     private long loggedInNanos;
     private long nextReauthenticationNanos;
     private long lifetimeMs = Success.UNLIMITED;
@@ -48,7 +51,11 @@ public final class SaslSession {
             Map<String, Supplier<SaslExchange>> mechanisms,
             String address,
             LoginEvents events,
-            Clock clock) {
+            Clock clock,
+            UserSessions sessions,
+            Runnable close) {
+        this.sessions = sessions;
+        this.close = close;
         this.settings = settings;
         this.mechanisms = mechanisms;
         this.address = address;
@@ -123,6 +130,14 @@ public final class SaslSession {
         return true;
     }
 
+    /** Call this when the connection has closed. */
+    public void closed() {
+        closed = true;
+        if (user != null) {
+            sessions.remove(user, close);
+        }
+    }
+
     private boolean isLimited() {
         return lifetimeMs != Success.UNLIMITED;
     }
@@ -136,10 +151,11 @@ public final class SaslSession {
         if (step instanceof SaslStep.Challenge) {
             return step;
         }
+        boolean stored = exchange != null && exchange.provesStoredUser();
         exchange = null;
         if (step instanceof Success success) {
             return user == null || user.equals(success.user())
-                    ? startSession(success)
+                    ? startSession(success, stored)
                     : conclude(Failure.of(success.user(), "a re-authentication must keep the user"));
         }
         if (step instanceof Failure failure) {
@@ -150,7 +166,7 @@ public final class SaslSession {
         return step;
     }
 
-    private Success startSession(Success proof) {
+    private Success startSession(Success proof, boolean stored) {
         long maxMs = settings.get(mechanism, SaslProperties.MAX_REAUTH_MS);
         user = proof.user();
         loggedInNanos = clock.nanoTime();
@@ -158,6 +174,9 @@ public final class SaslSession {
                 ? Math.max(maxMs, proof.lifetimeMs())
                 : Math.min(maxMs, proof.lifetimeMs());
         events.succeeded();
+        if (stored && !closed) {
+            sessions.add(proof.user(), close);
+        }
         return new Success(proof.user(), proof.token(), lifetimeMs, proof.groups());
     }
 }

@@ -47,6 +47,11 @@ final class ScramExchange implements SaslExchange {
                 .orElse(NOT_LOADED));
     }
 
+    @Override
+    public boolean provesStoredUser() {
+        return true;
+    }
+
     private SaslStep challenge(ScramFirst message, ScramUsers known) {
         if (!message.authorizationId().isEmpty() && !message.authorizationId().equals(message.user())) {
             return SaslStep.Failure.of(message.user(), "the authorization id differs from the user name");

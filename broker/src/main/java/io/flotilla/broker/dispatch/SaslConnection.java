@@ -35,6 +35,9 @@ final class SaslConnection implements ConnectionHandler {
     /** A client asks once, and again if it must fall back to an older version. */
     private static final int MAX_API_VERSIONS = 4;
 
+    /** Lets a user that deletes itself get the response. */
+    private static final long DELETED_USER_DELAY_MS = 2_000;
+
     /** What the next frame must be. */
     private enum Expecting {
         HANDSHAKE,
@@ -69,13 +72,18 @@ final class SaslConnection implements ConnectionHandler {
         this.connection = connection;
         requests.opened(connection);
         requests.awaitLogin();
-        session = authenticator.newSession(requests.clientAddress());
+        session = authenticator.newSession(requests.clientAddress(), this::userDeleted);
     }
 
     /** Only before the first login begins. */
     void setClientAddress(String relayed) {
         requests.setClientAddress(relayed);
-        session = authenticator.newSession(relayed);
+        session = authenticator.newSession(relayed, this::userDeleted);
+    }
+
+    /** Any thread. Does not wait for running requests: a fetch may wait for minutes, and then return new records. */
+    private void userDeleted() {
+        connection.loop().schedule(connection::close, DELETED_USER_DELAY_MS);
     }
 
     @Override
@@ -105,6 +113,7 @@ final class SaslConnection implements ConnectionHandler {
     @Override
     public void closed(Connection connection, Closed why) {
         expecting = Expecting.NOTHING;
+        session.closed();
         requests.closed(connection, why);
     }
 

@@ -82,7 +82,7 @@ class LoginFloodTest extends DispatcherFixture {
     }
 
     private CompletableFuture<SaslStep> login(String address, String password) {
-        SaslSession session = authenticator.newSession(address);
+        SaslSession session = authenticator.newSession(address, () -> {});
         session.begin("PLAIN");
         return session.evaluate(("\0alice\0" + password).getBytes(UTF_8), Runnable::run);
     }

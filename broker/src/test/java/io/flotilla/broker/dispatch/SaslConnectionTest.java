@@ -4,6 +4,8 @@ import static io.flotilla.wire.sasl.ScramMechanism.SCRAM_SHA_256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.wire.message.ClusterScramRemovalRecord;
+import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.broker.authn.Authenticator;
 import io.flotilla.broker.authn.Authenticators;
 import io.flotilla.broker.authn.LoginEvents;
@@ -41,14 +43,14 @@ final class SaslConnectionTest extends DispatcherFixture {
 
     private final List<AuditEvent> audit = new ArrayList<>();
     private Optional<ScramUsers> users = Optional.of(ALICE);
-    private final Authenticator authenticator = new Authenticators(
+    private final Authenticators authenticators = new Authenticators(
                     () -> users,
                     () -> Acls.NONE,
                     new LoginEvents(() -> audit::add, metrics, loop),
                     new OneLoop(loop, loop, Processors.FREE),
                     loop,
-                    new SystemRandom())
-            .open(BrokerConfig.of(Map.of(
+                    new SystemRandom());
+    private final Authenticator authenticator = authenticators.open(BrokerConfig.of(Map.of(
                             "node.id", "1",
                             "listeners", "SASL_PLAINTEXT://127.0.0.1:9092",
                             "sasl.enabled.mechanisms", "GSSAPI,PLAIN,SCRAM-SHA-256", // GSSAPI has no JAAS entry
@@ -188,6 +190,51 @@ final class SaslConnectionTest extends DispatcherFixture {
         loop.advance(1);
         assertThat(((SaslHandshakeResponse) sasl.response(ApiKey.SASL_HANDSHAKE, 1, 5)).errorCode())
                 .isZero();
+    }
+
+    @Test
+    void deletingAUserClosesItsConnectionsEvenIfItIsCreatedAgain() {
+        TestConnection namesake = sasl;
+        handshake("PLAIN", 1);
+        token("\0alice\0a \"b\";");
+        TestConnection waiting = sasl = open();
+        scram("alice", "pencil", "", "");
+        sasl.request(heartbeat("g"), VERSION, 3);
+
+        change(Optional.of(withoutSha256(ALICE)), 0);
+        change(Optional.of(ALICE), 0);
+        sasl = open();
+        scram("alice", "pencil", "", "");
+        loop.advance(5_000);
+
+        assertThat(waiting.isClosed()).isTrue();
+        assertThat(sasl.isClosed()).as("a login after the deletion").isFalse();
+        assertThat(namesake.isClosed()).as("a user of the JAAS entry").isFalse();
+        heartbeats.asked.get(0).answer().complete(answer(ErrorCode.NONE));
+    }
+
+    @Test
+    void aNewPasswordAnotherMechanismAndMissingMetadataCloseNothing() {
+        scram("alice", "pencil", "", "");
+        var sha512 = new ClusterScramCredentialRecord(
+                "alice", ScramMechanism.SCRAM_SHA_512.type(), 4096, new byte[1], new byte[64], new byte[64]);
+
+        change(Optional.of(ScramChangesTest.usersWith("alice", "another")), 5_000);
+        change(Optional.of(withoutSha256(ALICE.with(sha512))), 5_000);
+        change(Optional.empty(), 5_000);
+        change(Optional.of(ScramUsers.NONE), 5_000);
+
+        assertThat(sasl.isClosed()).isFalse();
+    }
+
+    private static ScramUsers withoutSha256(ScramUsers known) {
+        return known.without(new ClusterScramRemovalRecord("alice", SCRAM_SHA_256.type()));
+    }
+
+    private void change(Optional<ScramUsers> next, long thenWaitMs) {
+        users = next;
+        authenticators.usersChanged();
+        loop.advance(thenWaitMs);
     }
 
     private void assertClosesAtTheNextRequest() {

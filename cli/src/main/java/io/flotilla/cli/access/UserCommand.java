@@ -113,7 +113,7 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(name = "delete", description = "Delete a user. The user's ACLs, quotas and open connections remain.")
+    @Command(name = "delete", description = "Delete a user, and close its connections. Its ACLs and quotas remain.")
     void delete(
             @Mixin BootstrapOption cluster,
             @Parameters(paramLabel = "USER", description = "The user's name.") String name) {
@@ -122,10 +122,7 @@ public final class UserCommand implements Runnable {
                 throw new CommandException("there is no user " + name + "; `flotilla user list` shows all users");
             }
             spec.commandLine().getOut().println("Deleted user " + name);
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "The user's open connections keep their rights until you delete the user's ACLs, or deny the user.");
+            spec.commandLine().getErr().println("Brokers close the user's connections within a minute. Its ACLs and quotas remain.");
         }
     }
 

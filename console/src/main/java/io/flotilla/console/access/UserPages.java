@@ -57,7 +57,7 @@ public final class UserPages {
     private static Response confirm(Visit visit) {
         String name = visit.text("name");
         String who = name.equals(visit.user()) ? "This is you: you" : "The user";
-        String effect = who + " can no longer log in. ACLs, quotas and open connections remain.";
+        String effect = who + " can no longer log in, and its connections close. ACLs and quotas remain.";
         return visit.page("access/delete", new Deletion("user", name, effect, name));
     }
 

@@ -133,7 +133,7 @@ final class OAuthFieldsTest {
             Authenticators all =
                     new Authenticators(Optional::empty, () -> Acls.NONE, events, scheduler, clock, new SystemRandom());
             SaslSession session =
-                    all.open(config.listeners().interBroker().settings()).newSession("127.0.0.1");
+                    all.open(config.listeners().interBroker().settings()).newSession("127.0.0.1", () -> {});
             session.begin("OAUTHBEARER");
             return session.evaluate(("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8), Runnable::run)
                     .get(30, SECONDS);

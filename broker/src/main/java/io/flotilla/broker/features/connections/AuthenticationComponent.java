@@ -36,6 +36,9 @@ public final class AuthenticationComponent implements Component {
     /** Until then, the image may lack a user, or have one that was deleted while this broker was down. */
     private volatile boolean loaded;
 
+    /** Those of the previous image. */
+    private ScramUsers lastUsers = ScramUsers.NONE;
+
     public AuthenticationComponent(BrokerParts parts, MetadataLeader leader) {
         Environment environment = parts.environment();
         this.parts = parts;
@@ -82,6 +85,10 @@ public final class AuthenticationComponent implements Component {
             LOG.info("The first users wait for flotilla.version 2, which needs every voter to have started");
         }
         loaded = true;
+        if (!image.scramUsers().equals(lastUsers)) {
+            lastUsers = image.scramUsers();
+            authenticators.usersChanged();
+        }
     }
 
     /** At format version 1 the broker must become ready, or the brokers that version 2 waits for might never start. */
