@@ -56,6 +56,7 @@ request
   body           records     # the request without its header
   principal      string?  = null tag 0   # who sent it; null from brokers that know only anonymous clients
   groups         []string tag 1          # the principal's. They count since format version 5
+  onBehalf       bool tag 2              # the broker made this request for the client, and has authorized and audited it
 
 response
   errorCode  int16           # NOT_CONTROLLER: not answered, ask another broker

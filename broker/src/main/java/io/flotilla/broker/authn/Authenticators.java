@@ -73,7 +73,8 @@ public final class Authenticators {
                 }
             }
         }
-        return new Authenticator(settings, mechanisms, events, clock, sessions, () -> requestLogins(settings, mechanisms));
+        return new Authenticator(
+                settings, mechanisms, events, clock, sessions, () -> requestLogins(settings, mechanisms));
     }
 
     /** A password that would pass SCRAM passes too. PLAIN checks the same users, unless it has a table of its own. */

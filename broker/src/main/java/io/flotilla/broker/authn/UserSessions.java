@@ -46,7 +46,8 @@ final class UserSessions {
     private void closeIfDeleted(String user) {
         // Metadata that is still loading, or that never had a user, shows no deletion.
         boolean deleted = users.get()
-                .filter(known -> known.isInitialized() && known.credentials(user).isEmpty())
+                .filter(known ->
+                        known.isInitialized() && known.credentials(user).isEmpty())
                 .isPresent();
         Set<Runnable> connections = deleted ? open.remove(user) : null;
         if (connections != null) {

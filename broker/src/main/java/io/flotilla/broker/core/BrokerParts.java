@@ -26,6 +26,7 @@ import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.lifecycle.RollbackWatch;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.InternalTopic;
@@ -54,6 +55,8 @@ import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.request.Gatekeeper;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.HandlerTable;
+import io.flotilla.broker.request.OnBehalfChannel;
+import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.UpToDateHandler;
 import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.security.acl.Authorizer;
@@ -537,6 +540,11 @@ public final class BrokerParts {
 
     public TopicCreator topicCreator() {
         return topicCreator;
+    }
+
+    /** Returns a channel to the metadata leader whose requests count against a client's quota. */
+    public ControllerChannel controllerFor(RequestContext client) {
+        return quotas.isEmpty() ? controller : new OnBehalfChannel(controller, client);
     }
 
     public Fitness fitness() {

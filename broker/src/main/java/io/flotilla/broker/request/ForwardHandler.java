@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
     /** Ordinary memory: answers are few and small, and one that a connection's end overtakes is not to be lost to a pool. */
-    private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
+    static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
     private final Map<ApiKey, Route> onController;
 
@@ -58,7 +58,9 @@ final class ForwardHandler implements Handler<ForwardRequest, ForwardResponse> {
                 .from(
                         forward.principal() == null ? Principal.ANONYMOUS : Principal.parse(forward.principal()),
                         Groups.of(forward.groups()));
-        return route.handle(client, request).handle((response, thrown) -> {
+        CompletableFuture<ApiMessage> handled =
+                forward.onBehalf() ? route.handleAuthorized(client, request) : route.handle(client, request);
+        return handled.handle((response, thrown) -> {
             if (thrown == null) {
                 return answer(response, version);
             }

@@ -68,6 +68,11 @@ public final class Route {
         return gatekeeper.pass(handler, access, context, request);
     }
 
+    /** Like {@link #handle}, for a request that another broker has authorized and audited. */
+    CompletableFuture<ApiMessage> handleAuthorized(RequestContext context, ApiMessage request) {
+        return handler.attempt(context, request);
+    }
+
     public long heldBytes(ApiMessage request) {
         return handler.heldBytes(request);
     }

@@ -4,8 +4,6 @@ import static io.flotilla.wire.sasl.ScramMechanism.SCRAM_SHA_256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.wire.message.ClusterScramRemovalRecord;
-import io.flotilla.wire.message.ClusterScramCredentialRecord;
 import io.flotilla.broker.authn.Authenticator;
 import io.flotilla.broker.authn.Authenticators;
 import io.flotilla.broker.authn.LoginEvents;
@@ -21,6 +19,8 @@ import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ClusterScramCredentialRecord;
+import io.flotilla.wire.message.ClusterScramRemovalRecord;
 import io.flotilla.wire.message.SaslAuthenticateRequest;
 import io.flotilla.wire.message.SaslAuthenticateResponse;
 import io.flotilla.wire.message.SaslHandshakeRequest;
@@ -44,24 +44,24 @@ final class SaslConnectionTest extends DispatcherFixture {
     private final List<AuditEvent> audit = new ArrayList<>();
     private Optional<ScramUsers> users = Optional.of(ALICE);
     private final Authenticators authenticators = new Authenticators(
-                    () -> users,
-                    () -> Acls.NONE,
-                    new LoginEvents(() -> audit::add, metrics, loop),
-                    new OneLoop(loop, loop, Processors.FREE),
-                    loop,
-                    new SystemRandom());
+            () -> users,
+            () -> Acls.NONE,
+            new LoginEvents(() -> audit::add, metrics, loop),
+            new OneLoop(loop, loop, Processors.FREE),
+            loop,
+            new SystemRandom());
     private final Authenticator authenticator = authenticators.open(BrokerConfig.of(Map.of(
-                            "node.id", "1",
-                            "listeners", "SASL_PLAINTEXT://127.0.0.1:9092",
-                            "sasl.enabled.mechanisms", "GSSAPI,PLAIN,SCRAM-SHA-256", // GSSAPI has no JAAS entry
-                            "connections.max.reauth.ms", "60000",
-                            "listener.name.sasl_plaintext.scram-sha-256.connections.max.reauth.ms", "500",
-                            "listener.name.sasl_plaintext.plain.sasl.jaas.config",
-                                    "org.apache.kafka.common.security.plain.PlainLoginModule required"
-                                            + " user_alice=\"a \\\"b\\\";\" user_bob=b0b;"))
-                    .listeners()
-                    .interBroker()
-                    .settings());
+                    "node.id", "1",
+                    "listeners", "SASL_PLAINTEXT://127.0.0.1:9092",
+                    "sasl.enabled.mechanisms", "GSSAPI,PLAIN,SCRAM-SHA-256", // GSSAPI has no JAAS entry
+                    "connections.max.reauth.ms", "60000",
+                    "listener.name.sasl_plaintext.scram-sha-256.connections.max.reauth.ms", "500",
+                    "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                            "org.apache.kafka.common.security.plain.PlainLoginModule required"
+                                    + " user_alice=\"a \\\"b\\\";\" user_bob=b0b;"))
+            .listeners()
+            .interBroker()
+            .settings());
     private TestConnection sasl = open();
 
     @ParameterizedTest

@@ -122,7 +122,9 @@ public final class UserCommand implements Runnable {
                 throw new CommandException("there is no user " + name + "; `flotilla user list` shows all users");
             }
             spec.commandLine().getOut().println("Deleted user " + name);
-            spec.commandLine().getErr().println("Brokers close the user's connections within a minute. Its ACLs and quotas remain.");
+            spec.commandLine()
+                    .getErr()
+                    .println("Brokers close the user's connections within a minute. Its ACLs and quotas remain.");
         }
     }
 

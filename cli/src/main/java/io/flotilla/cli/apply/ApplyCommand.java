@@ -1,7 +1,5 @@
 package io.flotilla.cli.apply;
 
-import java.util.stream.Stream;
-import java.util.Map;
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
@@ -16,9 +14,11 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -99,7 +99,9 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Usage usage = new Usage(spec);
         usage.requireAtMostOne("--yes", "--check");
-        usage.require(scope.isEmpty() || !pruned.isEmpty(), "--scope limits --prune, which is missing; --only limits the whole file");
+        usage.require(
+                scope.isEmpty() || !pruned.isEmpty(),
+                "--scope limits --prune, which is missing; --only limits the whole file");
         usage.require(!scope.contains(""), "--scope must not be empty");
         usage.require(!only.contains(""), "--only must not be empty");
         usage.require(scope.stream().allMatch(new Scope(only)::covers), "--scope must lie within --only");
@@ -123,12 +125,15 @@ public final class ApplyCommand implements Callable<Integer> {
 
     private static void refuseOutside(Scope allowed, Definitions file) {
         List<String> outside = Stream.concat(
-                        file.scope().prefixes().stream().filter(prefix -> !allowed.covers(prefix)).map(prefix -> "scope " + prefix),
+                        file.scope().prefixes().stream()
+                                .filter(prefix -> !allowed.covers(prefix))
+                                .map(prefix -> "scope " + prefix),
                         OutOfScope.find(file, allowed).stream().map(OutOfScope::toString))
                 .toList();
         if (!outside.isEmpty()) {
-            throw new CommandException("the file reaches outside --only " + Escapes.line(String.join(", ", allowed.prefixes())) + ":\n"
-                    + list(outside) + "\nRemove these from the file, or allow their prefix with another --only. Nothing was changed.");
+            throw new CommandException("the file reaches outside --only "
+                    + Escapes.line(String.join(", ", allowed.prefixes())) + ":\n" + list(outside)
+                    + "\nRemove these from the file, or allow their prefix with another --only. Nothing was changed.");
         }
     }
 
@@ -142,13 +147,19 @@ public final class ApplyCommand implements Callable<Integer> {
                 .map(OutOfScope::toString)
                 .toList();
         if (!changed.isEmpty()) {
-            spec.commandLine().getErr().println(
-                    "warning: a scope limits only pruning, and the file changes these outside it; --only would refuse that:\n" + list(changed));
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "warning: a scope limits only pruning, and the file changes these outside it; --only would refuse that:\n"
+                                    + list(changed));
         }
     }
 
     private static String list(List<String> items) {
-        return items.stream().limit(MAX_LISTED).map(item -> "  " + Escapes.line(item)).collect(Collectors.joining("\n"))
+        return items.stream()
+                        .limit(MAX_LISTED)
+                        .map(item -> "  " + Escapes.line(item))
+                        .collect(Collectors.joining("\n"))
                 + (items.size() > MAX_LISTED ? "\n  and " + (items.size() - MAX_LISTED) + " more" : "");
     }
 

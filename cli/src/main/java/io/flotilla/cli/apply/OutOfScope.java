@@ -1,7 +1,7 @@
 package io.flotilla.cli.apply;
 
-import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
+import io.flotilla.broker.config.properties.GroupKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -60,7 +60,8 @@ record OutOfScope(String kind, @Nullable String name, Map.@Nullable Entry<String
         return change.step().kind.equals(kind)
                 && (name == null || name.equals(change.name()))
                 && (setting == null
-                        || change.details().stream().anyMatch(detail -> detail.name().equals(setting.getKey())));
+                        || change.details().stream()
+                                .anyMatch(detail -> detail.name().equals(setting.getKey())));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.flotilla.broker.api.admin;
 
 import io.flotilla.broker.metadata.BrokerInfo;
+import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Metadata. In v0 no topics means all of them, from v1 on null does. v4 says whether topics may be created, v7 has leader
@@ -48,11 +50,21 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
 
     private final ClusterView cluster;
     private final TopicCreator creator;
+    private final Function<RequestContext, ControllerChannel> channels;
     private final boolean autoCreate;
     private final AuditLog audit;
 
-    /** @param autoCreate whether topics are created for clients that allow it ({@code auto.create.topics.enable}) */
-    public MetadataHandler(ClusterView cluster, TopicCreator creator, boolean autoCreate, AuditLog audit) {
+    /**
+     * @param channels gives the channel that charges a client for its topics
+     * @param autoCreate whether topics are created for clients that allow it ({@code auto.create.topics.enable})
+     */
+    public MetadataHandler(
+            ClusterView cluster,
+            TopicCreator creator,
+            Function<RequestContext, ControllerChannel> channels,
+            boolean autoCreate,
+            AuditLog audit) {
+        this.channels = channels;
         this.audit = audit;
         this.cluster = cluster;
         this.creator = creator;
@@ -85,7 +97,7 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(answer(context, request, outcomes));
         }
-        return creator.create(missing.stream().map(TopicCreator::withDefaults).toList())
+        return creator.create(missing.stream().map(TopicCreator::withDefaults).toList(), channels.apply(context))
                 .thenApply(created -> {
                     created.forEach((name, error) -> audit.record(new AuditEvent.Changed(
                             context.caller(api()), Change.ofAutomaticTopic(name, "automatic creation", error))));
@@ -206,7 +218,12 @@ public final class MetadataHandler implements Handler<MetadataRequest, MetadataR
             return ErrorCode.INVALID_TOPIC_EXCEPTION;
         }
         ErrorCode creation = created.getOrDefault(asked.name(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-        return creation == ErrorCode.NONE ? ErrorCode.LEADER_NOT_AVAILABLE : creation;
+        return switch (creation) {
+            case NONE -> ErrorCode.LEADER_NOT_AVAILABLE;
+            // As in Kafka. Clients expect no quota error here, and ask again for an unknown topic.
+            case THROTTLING_QUOTA_EXCEEDED -> ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+            default -> creation;
+        };
     }
 
     private MetadataResponse.Topic described(RequestContext context, MetadataRequest request, TopicInfo topic) {

@@ -3,6 +3,7 @@ package io.flotilla.broker.api.group;
 import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.group.streams.topology.Status;
+import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.client.TopicCreator;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.AuditEvent;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -29,6 +31,7 @@ public final class StreamsTopicCreator {
     private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final TopicCreator creator;
+    private final Function<RequestContext, ControllerChannel> channels;
     private final AuditLog audit;
     private final Clock clock;
     private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
@@ -36,7 +39,10 @@ public final class StreamsTopicCreator {
     /** The latest attempt for a group, with the failure of the latest one that ended. */
     private record Attempt(long startedNanos, Optional<String> failure) {}
 
-    public StreamsTopicCreator(TopicCreator creator, AuditLog audit, Clock clock) {
+    /** {@code channels} gives the channel that charges a member for its topics. */
+    public StreamsTopicCreator(
+            TopicCreator creator, Function<RequestContext, ControllerChannel> channels, AuditLog audit, Clock clock) {
+        this.channels = channels;
         this.creator = creator;
         this.audit = audit;
         this.clock = clock;
@@ -61,7 +67,8 @@ public final class StreamsTopicCreator {
         if (last == null || now - last.startedNanos() >= RETRY_NANOS) {
             attempts.values().removeIf(attempt -> now - attempt.startedNanos() >= FORGET_NANOS);
             attempts.put(groupId, new Attempt(now, failure));
-            creator.create(topics).thenAccept(results -> ended(context, groupId, now, results));
+            creator.create(topics, channels.apply(context))
+                    .thenAccept(results -> ended(context, groupId, now, results));
         }
         return failure;
     }

@@ -34,7 +34,11 @@ public final class DescribeComponent implements Component {
         BrokerConfig config = parts.config();
         ClusterView view = parts.view();
         MetadataHandler metadataHandler = new MetadataHandler(
-                view, parts.topicCreator(), config.get(BrokerProperties.AUTO_CREATE_TOPICS), parts.audit());
+                view,
+                parts.topicCreator(),
+                parts::controllerFor,
+                config.get(BrokerProperties.AUTO_CREATE_TOPICS),
+                parts.audit());
         return List.of(
                 parts.upToDate(new DescribeAclsHandler(parts.metadata(), AuthorizerConfig.isOn(config))),
                 new UpToDateHandler<>(

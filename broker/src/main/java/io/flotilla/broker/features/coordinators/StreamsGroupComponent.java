@@ -41,7 +41,10 @@ public final class StreamsGroupComponent implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         StreamsTopicCreator topics = new StreamsTopicCreator(
-                parts.topicCreator(), parts.audit(), parts.environment().clock());
+                parts.topicCreator(),
+                parts::controllerFor,
+                parts.audit(),
+                parts.environment().clock());
         return List.of(
                 // A join waits for current metadata, because a client soon gives up on source topics that seem missing.
                 new UpToDateHandler<>(

@@ -1,6 +1,7 @@
 package io.flotilla.broker.metadata.client;
 
 import io.flotilla.broker.metadata.ControllerChannel;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -46,18 +47,26 @@ public final class TopicCreator {
      *     {@link ErrorCode#LEADER_NOT_AVAILABLE} when the metadata leader could not be asked
      */
     public CompletableFuture<Map<String, ErrorCode>> create(List<CreateTopicsRequest.Topic> topics) {
+        return create(topics, controller);
+    }
+
+    /** Like the shorter form, through a channel that may charge a client's quota. Internal topics serve all clients, so none pays for them. */
+    public CompletableFuture<Map<String, ErrorCode>> create(
+            List<CreateTopicsRequest.Topic> topics, ControllerChannel charged) {
         Map<String, CompletableFuture<ErrorCode>> awaited = new LinkedHashMap<>();
         List<CreateTopicsRequest.Topic> asked = new ArrayList<>();
         for (CreateTopicsRequest.Topic topic : topics) {
             CompletableFuture<ErrorCode> fresh = new CompletableFuture<>();
             CompletableFuture<ErrorCode> known = inFlight.putIfAbsent(topic.name(), fresh);
             awaited.put(topic.name(), known == null ? fresh : known);
-            if (known == null) {
+            if (known == null && TopicNames.isInternal(topic.name())) {
+                ask(List.of(topic), controller);
+            } else if (known == null) {
                 asked.add(topic);
             }
         }
         if (!asked.isEmpty()) {
-            ask(asked);
+            ask(asked, charged);
         }
         return CompletableFuture.allOf(awaited.values().toArray(CompletableFuture[]::new))
                 .thenApply(done -> {
@@ -67,9 +76,8 @@ public final class TopicCreator {
                 });
     }
 
-    private void ask(List<CreateTopicsRequest.Topic> topics) {
-        controller
-                .<CreateTopicsResponse>ask(
+    private void ask(List<CreateTopicsRequest.Topic> topics, ControllerChannel channel) {
+        channel.<CreateTopicsResponse>ask(
                         ApiKey.CREATE_TOPICS,
                         CreateTopicsRequest.builder().topics(topics).build())
                 .whenComplete((response, failure) -> {
@@ -90,7 +98,7 @@ public final class TopicCreator {
             case NONE, TOPIC_ALREADY_EXISTS -> ErrorCode.NONE;
             case NOT_CONTROLLER -> ErrorCode.LEADER_NOT_AVAILABLE;
             // The client's own mistake, which the code tells it.
-            case INVALID_TOPIC_EXCEPTION -> error;
+            case INVALID_TOPIC_EXCEPTION, THROTTLING_QUOTA_EXCEEDED -> error;
             default -> {
                 report(topic.name(), topic.errorMessage());
                 yield error;

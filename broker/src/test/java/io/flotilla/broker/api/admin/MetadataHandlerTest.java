@@ -164,7 +164,8 @@ class MetadataHandlerTest {
     void whyATopicCannotBeMadeIsSaid() {
         AdminFixture full = new AdminFixture(Map.of("cluster.max.partitions", "1"));
         full.create("only", 1, 1);
-        MetadataHandler refusing = new MetadataHandler(full.view, new TopicCreator(full.channel()), true, AuditLog.OFF);
+        MetadataHandler refusing = new MetadataHandler(
+                full.view, new TopicCreator(full.channel()), client -> full.channel(), true, AuditLog.OFF);
         assertThat(ErrorCode.of(only(full.ask(refusing, NEWEST, byName("more"))).errorCode()))
                 .isEqualTo(ErrorCode.POLICY_VIOLATION);
     }
@@ -214,8 +215,8 @@ class MetadataHandlerTest {
                 new MetadataFollower(cluster.loop),
                 cluster.leaders,
                 cluster.liveness);
-        MetadataHandler ignorant =
-                new MetadataHandler(nothing, new TopicCreator(cluster.channel()), true, AuditLog.OFF);
+        MetadataHandler ignorant = new MetadataHandler(
+                nothing, new TopicCreator(cluster.channel()), client -> cluster.channel(), true, AuditLog.OFF);
         for (int version = 0; version <= NEWEST; version++) {
             MetadataResponse response = cluster.ask(ignorant, version, byName("t"));
             assertThat(response.brokers()).isEmpty();
@@ -253,7 +254,8 @@ class MetadataHandlerTest {
     }
 
     private MetadataHandler handler(ControllerChannel channel, boolean autoCreate) {
-        return new MetadataHandler(cluster.view, new TopicCreator(channel), autoCreate, AuditLog.OFF);
+        return new MetadataHandler(
+                cluster.view, new TopicCreator(channel), client -> channel, autoCreate, AuditLog.OFF);
     }
 
     private MetadataResponse ask(int version, MetadataRequest request) {
