@@ -197,7 +197,8 @@ final class SaslConnectionTest extends DispatcherFixture {
         TestConnection namesake = sasl;
         handshake("PLAIN", 1);
         token("\0alice\0a \"b\";");
-        TestConnection waiting = sasl = open();
+        sasl = open();
+        TestConnection waiting = sasl;
         scram("alice", "pencil", "", "");
         sasl.request(heartbeat("g"), VERSION, 3);
 
@@ -225,6 +226,19 @@ final class SaslConnectionTest extends DispatcherFixture {
         change(Optional.of(ScramUsers.NONE), 5_000);
 
         assertThat(sasl.isClosed()).isFalse();
+    }
+
+    @Test
+    void aPlainLoginOfAStoredUserEndsWithThatUser() {
+        BrokerConfig config = BrokerConfig.of(Map.of(
+                "node.id", "1", "listeners", "SASL_PLAINTEXT://127.0.0.1:9093", "sasl.enabled.mechanisms", "PLAIN"));
+        sasl = open(authenticators.open(config.listeners().interBroker().settings()));
+        handshake("PLAIN", 1);
+        assertThat(token("\0alice\0pencil").errorCode()).isZero();
+
+        change(Optional.of(withoutSha256(ALICE)), 5_000);
+
+        assertThat(sasl.isClosed()).isTrue();
     }
 
     private static ScramUsers withoutSha256(ScramUsers known) {
@@ -266,8 +280,12 @@ final class SaslConnectionTest extends DispatcherFixture {
     }
 
     private TestConnection open() {
-        TestConnection connection = new TestConnection(
-                loop, dispatcher.client(authenticator, new AddressTickets(1, null, new SystemRandom())));
+        return open(authenticator);
+    }
+
+    private TestConnection open(Authenticator listener) {
+        TestConnection connection =
+                new TestConnection(loop, dispatcher.client(listener, new AddressTickets(1, null, new SystemRandom())));
         connections.add(connection);
         return connection;
     }
