@@ -1,5 +1,6 @@
 package io.flotilla.broker;
 
+import io.flotilla.broker.features.cluster.ConfigComponent;
 import io.flotilla.broker.api.internal.TransferLeaderHandler;
 import io.flotilla.broker.balance.Successors;
 import io.flotilla.broker.component.Component;
@@ -145,6 +146,7 @@ public final class Broker {
         all.add(new MemoryHealthComponent(parts, groups, transactions));
         ShareStateComponent shareState = new ShareStateComponent(parts, groups);
         all.add(shareState);
+        all.add(new ConfigComponent(parts, controller.leader(), shareState.offsets()));
         ShareComponent share = new ShareComponent(parts, shareState.store());
         all.add(share);
         all.add(new ShareGroupComponent(parts, groups, shareState.offsets()));

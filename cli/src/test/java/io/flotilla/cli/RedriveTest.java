@@ -4,6 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.clients.admin.Admin;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.client.Uuids;
@@ -347,6 +353,38 @@ class RedriveTest {
         succeeds("group redrive @ --yes");
         assertThat(succeeds("consume @ --from-beginning --until-end --isolation read_uncommitted"))
                 .isEqualTo("a\na\n");
+    }
+
+    @Test
+    void warnsOfReadersThatTheUserCannotSee() throws Exception {
+        deadJobs(List.of("a"));
+        succeeds("group seek @ --create share --topic @ --to-end");
+        succeeds("group seek billing --create consumer --topic @ --to-end");
+        assertThat(succeeds("group redrive @")).contains("too: billing").doesNotContain("cannot see");
+        ConsoleFixture.Visitor visitor = fixture.visitor(fixture.startConsole(Map.of()));
+        String warning = "Groups that you cannot see may read " + name;
+
+        // First the group is listed but not described, then not even listed.
+        List<String> denials = List.of("--group billing", "--cluster");
+        succeeds("acl create --user ANONYMOUS --operation ALL --cluster");
+        try {
+            for (String resource : denials) {
+                succeeds("acl create --user ANONYMOUS --deny --operation DESCRIBE " + resource);
+                assertThat(List.of(
+                                succeeds("group redrive @"),
+                                visitor.get("/group/dead-letters?preview=1&id=" + name)
+                                        .body()))
+                        .allSatisfy(
+                                preview -> assertThat(preview).contains(warning).doesNotContain("billing"));
+            }
+        } finally {
+            try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", fixture.bootstrap()))) {
+                var denied = new AccessControlEntryFilter(null, null, AclOperation.ANY, AclPermissionType.DENY);
+                admin.deleteAcls(List.of(new AclBindingFilter(ResourcePatternFilter.ANY, denied)))
+                        .all()
+                        .get();
+            }
+        }
     }
 
     @Test

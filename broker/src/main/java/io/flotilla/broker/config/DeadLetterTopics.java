@@ -1,5 +1,9 @@
 package io.flotilla.broker.config;
 
+import io.flotilla.wire.format.FormatGate;
+import io.flotilla.broker.config.properties.AuthorizerProperties;
+import io.flotilla.broker.config.read.ConfigSource;
+import io.flotilla.broker.config.read.Setting;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -9,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which topics take dead letters. Consumers need no right on such a topic, so two guards keep them from writing to just any topic this
- * way: the prefix of its name, and a setting of the topic itself.
+ * way: the prefix of its name, and a setting of the topic itself. With ACLs, the rights of whoever names the topic replace the default
+ * prefix, which would lie outside every team's own names.
  */
 @NullMarked
 public final class DeadLetterTopics {
@@ -23,10 +28,14 @@ public final class DeadLetterTopics {
      *
      * @param configs what is set on the topic; null if it does not exist yet
      */
-    public static @Nullable String problem(String topic, @Nullable Map<String, String> configs, ConfigLayers layers) {
-        String prefix = layers.value(ShareProperties.DEAD_LETTER_PREFIX);
-        if (!topic.startsWith(prefix)) {
-            return "its name must start with '" + prefix + "' (" + ShareProperties.DEAD_LETTER_PREFIX.name() + ")";
+    public static @Nullable String problem(String topic, @Nullable Map<String, String> configs, ConfigLayers layers, int formatVersion) {
+        Setting prefix = layers.settings(ShareProperties.DEAD_LETTER_PREFIX).get(0);
+        boolean aclsDecide = prefix.source() == ConfigSource.DEFAULT_CONFIG && layers.value(AuthorizerProperties.AUTHORIZER) != null;
+        FormatGate gate = FormatGate.AUTHORIZED_DEAD_LETTERS;
+        String start = layers.value(ShareProperties.DEAD_LETTER_PREFIX);
+        if (!topic.startsWith(start) && !(aclsDecide && gate.isOpenAt(formatVersion))) {
+            return "its name must start with '" + start + "' (" + prefix.name() + ")"
+                    + (aclsDecide ? " until the cluster reaches flotilla.version " + gate.since() : "");
         }
         if (configs == null) {
             return null;

@@ -1,5 +1,8 @@
 package io.flotilla.broker.controller;
 
+import java.util.UUID;
+import java.util.Set;
+import java.util.Map;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
@@ -269,21 +272,21 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request) {
-        return alterConfigs(request, Permissions.ALL);
+        return alterConfigs(request, Permissions.ALL, Map.of());
     }
 
-    /** Also checks the rights that depend on what changes. */
-    public Outcome<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request, Permissions sender) {
-        return new ConfigChanges(state, layers(), sender, TopicPolicy.of(state)).replace(request);
+    /** Also checks the rights that depend on what changes, among them those on the topics that each share group has read. */
+    public Outcome<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
+        return new ConfigChanges(state, layers(), sender, sourceTopics, TopicPolicy.of(state)).replace(request);
     }
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(IncrementalAlterConfigsRequest request) {
-        return alterConfigs(request, Permissions.ALL);
+        return alterConfigs(request, Permissions.ALL, Map.of());
     }
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(
-            IncrementalAlterConfigsRequest request, Permissions sender) {
-        return new ConfigChanges(state, layers(), sender, TopicPolicy.of(state)).change(request);
+            IncrementalAlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
+        return new ConfigChanges(state, layers(), sender, sourceTopics, TopicPolicy.of(state)).change(request);
     }
 
     /** Changes SCRAM credentials; {@code newKey} is secret random bytes, for a cluster that gets its first user. */

@@ -1,9 +1,10 @@
 package io.flotilla.broker.controller;
 
-import io.flotilla.broker.config.DeadLetterTopics;
+import io.flotilla.broker.controller.rules.DeadLetterRules;
+import java.util.UUID;
+import java.util.Map;
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.properties.BrokerProperties;
-import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
@@ -70,14 +71,17 @@ final class ConfigChanges {
     private final ConfigRules rules = new ConfigRules();
     private final SubscriptionRules subscriptions;
     private final TableClaims tables;
+    private final DeadLetterRules deadLetters;
     private final List<MachineRecord> records = new ArrayList<>();
 
-    ConfigChanges(MetadataState state, ConfigLayers layers, Permissions sender, TopicPolicy policy) {
+    /** @param sourceTopics see {@link DeadLetterRules} */
+    ConfigChanges(MetadataState state, ConfigLayers layers, Permissions sender, Map<String, Set<UUID>> sourceTopics, TopicPolicy policy) {
         this.policy = policy;
         this.sender = sender;
         this.state = state;
         this.layers = layers;
         this.subscriptions = new SubscriptionRules(state);
+        this.deadLetters = new DeadLetterRules(state, layers, sender, sourceTopics);
         this.tables = new TableClaims(state, layers);
     }
 
@@ -148,7 +152,7 @@ final class ConfigChanges {
                 case ConfigResource.TOPIC -> checkTopic(resource.name(), before, after);
                 case ConfigResource.GROUP -> {
                     rules.checkGroup(after, layers);
-                    checkDeadLetterTopic(before, after);
+                    deadLetters.check(resource.name(), before, after);
                 }
                 case ConfigResource.CLIENT_METRICS -> subscriptions.check(resource.name(), after);
                 default -> {
@@ -196,19 +200,6 @@ final class ConfigChanges {
                 && !SchemasTopic.isCompacted(after)) {
             throw new Refusal(
                     ErrorCode.INVALID_CONFIG, SchemasTopic.RESERVED + ", and must keep cleanup.policy=compact");
-        }
-    }
-
-    /** Checks only a new name, so that a topic that changed later does not block the group's other settings. */
-    private void checkDeadLetterTopic(SortedMap<String, String> before, SortedMap<String, String> after) {
-        String name = GroupKeys.DEAD_LETTER_TOPIC.value(after, layers);
-        if (name.isEmpty() || name.equals(GroupKeys.DEAD_LETTER_TOPIC.value(before, layers))) {
-            return;
-        }
-        TopicInfo topic = state.topicsByName.get(name);
-        String problem = DeadLetterTopics.problem(name, topic == null ? null : topic.configs(), layers);
-        if (problem != null) {
-            throw new Refusal(ErrorCode.INVALID_CONFIG, "Topic '" + name + "' cannot take dead letters: " + problem);
         }
     }
 

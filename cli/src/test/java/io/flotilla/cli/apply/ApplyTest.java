@@ -119,6 +119,25 @@ class ApplyTest extends CommandFixture {
     }
 
     @Test
+    void aDeadLetterTopicWithoutWriteStopsTheFileBeforeAnyChange() {
+        String rights = """
+                acls:
+                  - {principal: "User:team", group-prefix: t-, allow: [all]}
+                  - {principal: "User:team", topic-prefix: t-, allow: [create, describe, alter-configs]}
+                """;
+        String file = """
+                topics: {t-dlq: {settings: {errors.deadletterqueue.group.enable: true}}}
+                groups: {t-workers: {settings: {errors.deadletterqueue.topic.name: t-dlq}}}
+                """;
+        expect(0, "admin", rights, "--yes");
+        expect(1, "team", file, "--yes");
+        assertThat(err()).contains("--operation WRITE --topic t-dlq", "Nothing was changed");
+
+        expect(0, "admin", rights.replace("create,", "create, write,"), "--yes");
+        expect(0, "team", file, "--yes");
+    }
+
+    @Test
     void groupSettingsAreAppliedAfterTheirTopicsAndPrunedOnRequest() {
         String file = """
                 topics: {dlq.g: {settings: {errors.deadletterqueue.group.enable: true}}}

@@ -1,5 +1,8 @@
 package io.flotilla.client.admin;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.Optional;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;
 import io.flotilla.client.Right.Operation;
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads and changes the settings of topics, groups, subscriptions and brokers. Failures are {@link ClientException}s. For one thread. */
 @NullMarked
 public final class Configs {
+    private static final Pattern NAMED_RIGHT = Pattern.compile("[^']* needs (READ|WRITE|CREATE) on (topic|group) '(.*)'");
     private static final byte SET = 0;
     private static final byte DELETE = 1;
 
@@ -153,7 +157,18 @@ public final class Configs {
                     result.errorCode(),
                     ("configuring " + type.word + " " + name).strip(),
                     result.errorMessage(),
-                    type.right(Operation.ALTER_CONFIGS, name));
+                    namedRight(result.errorMessage()).orElse(type.right(Operation.ALTER_CONFIGS, name)));
         });
+    }
+
+    /** Returns the further right that a broker's denial names, as for a dead-letter topic. */
+    private static Optional<Right> namedRight(String denial) {
+        return Optional.ofNullable(denial)
+                .map(NAMED_RIGHT::matcher)
+                .filter(Matcher::matches)
+                .map(right -> new Right(
+                        Operation.valueOf(right.group(1)),
+                        right.group(2).equals("topic") ? Right.Resource.TOPIC : Right.Resource.GROUP,
+                        right.group(3)));
     }
 }

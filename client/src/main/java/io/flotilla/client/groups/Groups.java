@@ -1,5 +1,6 @@
 package io.flotilla.client.groups;
 
+import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerProbe;
@@ -116,13 +117,37 @@ public final class Groups {
 
     /** Describes the available groups that read a topic, with their progress in that topic alone. */
     public Partial<Group> reading(MetadataResponse.Topic topic) {
+        return readers(topic).known();
+    }
+
+    /**
+     * The groups that read a topic.
+     *
+     * @param sawAll whether every group that the brokers listed could be described
+     */
+    public record Readers(Partial<Group> known, boolean sawAll) {}
+
+    /** Like {@link #reading}, but also tells whether it had to skip a group. */
+    public Readers readers(MetadataResponse.Topic topic) {
         Partial<Listed> all = listAvailable();
         GroupInspector inspector = new GroupInspector(client, topic);
         batches(all.items()).forEach(batch -> addAvailable(inspector, batch));
-        List<Group> readers = inspector.groups().stream()
+        List<Group> described = inspector.groups();
+        List<Group> readers = described.stream()
                 .filter(group -> !group.partitions().isEmpty())
                 .toList();
-        return new Partial<>(readers, all.missingBrokers(), all.leaderless());
+        return new Readers(
+                new Partial<>(readers, all.missingBrokers(), all.leaderless()),
+                all.isComplete() && described.size() >= all.items().size());
+    }
+
+    /** Whether brokers list every group to this user. Asking leaves no denial in the audit log. */
+    public boolean listsAll() {
+        DescribeClusterRequest request = DescribeClusterRequest.builder()
+                .includeClusterAuthorizedOperations(true)
+                .build();
+        // Brokers report no right at all to a user who may not describe the cluster.
+        return client.retrying(() -> client.call(request)).clusterAuthorizedOperations() > 0;
     }
 
     private void addAvailable(GroupInspector inspector, List<Listed> batch) {

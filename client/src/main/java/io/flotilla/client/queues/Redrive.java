@@ -274,18 +274,30 @@ public final class Redrive implements AutoCloseable {
         if (!options.dryRun() || total.sent() == 0) {
             return cautions;
         }
+        cautions.addAll(readerCautions());
+        isolationCaution().ifPresent(cautions::add);
+        return cautions;
+    }
+
+    private List<String> readerCautions() {
+        List<String> cautions = new ArrayList<>();
+        Groups groups = new Groups(client);
+        boolean listsAll = groups.listsAll();
         for (String topic : targets.keySet()) {
-            List<String> others = new Groups(client)
-                    .reading(new Topics(client).describe(topic)).items().stream()
-                            .map(Group::id)
-                            .filter(id -> !id.equals(queue.group()))
-                            .toList();
+            Groups.Readers readers = groups.readers(new Topics(client).describe(topic));
+            List<String> others = readers.known().items().stream()
+                    .map(Group::id)
+                    .filter(id -> !id.equals(queue.group()))
+                    .toList();
             if (!others.isEmpty()) {
                 cautions.add("Other groups read " + topic + " and would get these jobs too: "
                         + String.join(", ", others) + ".");
             }
+            if (!listsAll || !readers.sawAll()) {
+                cautions.add("Groups that you cannot see may read " + topic + ", and would get these jobs too."
+                        + " Ask an administrator who reads it, or send the jobs to another topic.");
+            }
         }
-        isolationCaution().ifPresent(cautions::add);
         return cautions;
     }
 

@@ -1,5 +1,8 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.request.Handler;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.RequestContext;
@@ -11,9 +14,22 @@ import io.flotilla.wire.message.AlterConfigsResponse;
 import java.util.List;
 
 /** AlterConfigs (KIP-133): replaces everything that is set on a resource. All versions mean the same. */
-public final class AlterConfigsHandler extends MetadataLeaderHandler<AlterConfigsRequest, AlterConfigsResponse> {
-    public AlterConfigsHandler(MetadataLeader leader) {
-        super(leader, (controller, context, request) -> controller.alterConfigs(request, context.permissions()));
+public final class AlterConfigsHandler implements Handler<AlterConfigsRequest, AlterConfigsResponse> {
+    private final MetadataLeader leader;
+    private final SourceTopics sources;
+
+    public AlterConfigsHandler(MetadataLeader leader, SourceTopics sources) {
+        this.leader = leader;
+        this.sources = sources;
+    }
+
+    @Override
+    public CompletableFuture<AlterConfigsResponse> handle(RequestContext context, AlterConfigsRequest request) {
+        Stream<String> groups = request.resources().stream()
+                .filter(resource -> SourceTopics.matter(resource.resourceType(), resource.configs().stream().map(AlterConfigsRequest.Config::name)))
+                .map(Resource::resourceName);
+        return sources.of(context, groups)
+                .thenCompose(read -> leader.run(controller -> controller.alterConfigs(request, context.permissions(), read)));
     }
 
     @Override

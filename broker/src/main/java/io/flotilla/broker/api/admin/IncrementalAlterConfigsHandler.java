@@ -1,5 +1,7 @@
 package io.flotilla.broker.api.admin;
 
+import io.flotilla.broker.request.Handler;
+import java.util.stream.Stream;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.request.Access;
@@ -15,11 +17,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** IncrementalAlterConfigs (KIP-339): sets and takes back single values. Each broker changes its own loggers. */
 public final class IncrementalAlterConfigsHandler
-        extends MetadataLeaderHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
+        implements Handler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
+    private final MetadataLeader leader;
+    private final SourceTopics sources;
     private final BrokerLoggers loggers;
 
-    public IncrementalAlterConfigsHandler(MetadataLeader leader, BrokerLoggers loggers) {
-        super(leader, (controller, context, request) -> controller.alterConfigs(request, context.permissions()));
+    public IncrementalAlterConfigsHandler(MetadataLeader leader, SourceTopics sources, BrokerLoggers loggers) {
+        this.leader = leader;
+        this.sources = sources;
         this.loggers = loggers;
     }
 
@@ -33,7 +38,11 @@ public final class IncrementalAlterConfigsHandler
     public CompletableFuture<IncrementalAlterConfigsResponse> handle(
             RequestContext context, IncrementalAlterConfigsRequest request) {
         if (!isLocal(request)) {
-            return super.handle(context, request);
+            Stream<String> groups = request.resources().stream()
+                .filter(resource -> SourceTopics.matter(resource.resourceType(), resource.configs().stream().map(IncrementalAlterConfigsRequest.Config::name)))
+                .map(Resource::resourceName);
+        return sources.of(context, groups)
+                .thenCompose(read -> leader.run(controller -> controller.alterConfigs(request, context.permissions(), read)));
         }
         return CompletableFuture.completedFuture(IncrementalAlterConfigsResponse.builder()
                 .responses(request.resources().stream()

@@ -1,14 +1,11 @@
 package io.flotilla.broker.features.cluster;
 
 import io.flotilla.broker.api.admin.AddRaftVoterHandler;
-import io.flotilla.broker.api.admin.AlterConfigsHandler;
 import io.flotilla.broker.api.admin.AlterPartitionReassignmentsHandler;
-import io.flotilla.broker.api.admin.BrokerLoggers;
 import io.flotilla.broker.api.admin.CreatePartitionsHandler;
 import io.flotilla.broker.api.admin.CreateTopicsHandler;
 import io.flotilla.broker.api.admin.DeleteTopicsHandler;
 import io.flotilla.broker.api.admin.DescribeQuorumHandler;
-import io.flotilla.broker.api.admin.IncrementalAlterConfigsHandler;
 import io.flotilla.broker.api.admin.NewLeaders;
 import io.flotilla.broker.api.admin.RemoveRaftVoterHandler;
 import io.flotilla.broker.api.admin.UnregisterBrokerHandler;
@@ -29,7 +26,6 @@ import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.env.LogLevels;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -162,9 +158,6 @@ public final class ControllerComponent implements Component {
                         Access.cluster(Operation.CLUSTER_ACTION),
                         (context, request) -> leader.run(controller -> controller.assignmentReached(request))),
                 new AlterClientQuotasHandler(leader),
-                new AlterConfigsHandler(leader),
-                new IncrementalAlterConfigsHandler(
-                        leader, new BrokerLoggers(parts.config().nodeId(), LogLevels.find())),
                 new AddRaftVoterHandler(leader, voterChanges),
                 new RemoveRaftVoterHandler(leader, voterChanges),
                 new DescribeQuorumHandler(metadata, parts::metadataReplica, clock),

@@ -1,5 +1,9 @@
 package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.config.properties.GroupKeys;
+import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
@@ -85,7 +89,12 @@ final class GroupSettingSync {
         List<Config> changes = new ArrayList<>();
         wanted.forEach((name, value) -> {
             if (!value.equals(current.get(name))) {
-                changes.add(new Config(name, SET, value));
+                Config change = new Config(name, SET, value);
+                if (needsUser(round, change)) {
+                    report(round, id, change, "the link does not copy that topic, so a user who may write to it must set this with `flotilla group alter`");
+                } else {
+                    changes.add(change);
+                }
             }
         });
         current.forEach((name, value) -> {
@@ -99,6 +108,18 @@ final class GroupSettingSync {
             }
         });
         return changes;
+    }
+
+    /** A link has no user whose rights could vouch for a dead-letter topic, and here its name may be another team's. */
+    private static boolean needsUser(Round round, Config change) {
+        if (!change.name().equals(GroupKeys.DEAD_LETTER_TOPIC.name())
+                || change.value().isBlank()
+                || !AuthorizerConfig.isOn(round.services().config())) {
+            return false;
+        }
+        TopicInfo topic = round.image().topic(change.value().strip());
+        MirrorTopic mirror = topic == null ? null : round.image().mirrors().topic(topic.id());
+        return mirror == null || !mirror.link().equals(round.link().name());
     }
 
     /** Keeps the changes of the groups that this cluster certainly does not use. */

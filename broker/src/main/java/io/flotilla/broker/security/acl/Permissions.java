@@ -28,6 +28,11 @@ public final class Permissions {
         this.denials = denials;
     }
 
+    /** Whether every check passes, so that nobody needs to find out what to check. */
+    public boolean isUnlimited() {
+        return authorizer == null;
+    }
+
     /** Checks a right that the client asked to use; a denial goes to the audit log. */
     public boolean check(Operation operation, ResourceType type, String name) {
         if (authorizer == null) {

@@ -57,6 +57,7 @@ public final class AdminFixture {
     final MetadataFollower metadata = new MetadataFollower(loop);
     final MachineHost<ClusterController> host;
     public final TestPartition log;
+    final SourceTopics sources = new SourceTopics(group -> CompletableFuture.completedFuture(List.of()));
     final BrokerLoggers loggers = new BrokerLoggers(0, Optional.empty());
     final MetadataLeader leader;
     final ClusterView view;

@@ -211,7 +211,7 @@ class DescribeConfigsHandlerTest {
 
     private void set(byte type, String name, String key, String value) {
         cluster.ask(
-                new IncrementalAlterConfigsHandler(cluster.leader, cluster.loggers),
+                new IncrementalAlterConfigsHandler(cluster.leader, cluster.sources, cluster.loggers),
                 1,
                 IncrementalAlterConfigsRequest.builder()
                         .resources(List.of(new IncrementalAlterConfigsRequest.Resource(

@@ -1,0 +1,33 @@
+package io.flotilla.broker.features.cluster;
+
+import io.flotilla.broker.api.admin.AlterConfigsHandler;
+import io.flotilla.broker.api.admin.BrokerLoggers;
+import io.flotilla.broker.api.admin.IncrementalAlterConfigsHandler;
+import io.flotilla.broker.api.admin.SourceTopics;
+import io.flotilla.broker.component.Component;
+import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.core.BrokerParts;
+import io.flotilla.broker.env.LogLevels;
+import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.sharestate.ShareOffsets;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Answers the requests that change settings. */
+@NullMarked
+public final class ConfigComponent implements Component {
+    private final List<Handler<?, ?>> handlers;
+
+    public ConfigComponent(BrokerParts parts, MetadataLeader leader, ShareOffsets shareOffsets) {
+        SourceTopics sources = new SourceTopics(group -> shareOffsets.list(group).thenApply(Map::keySet));
+        BrokerLoggers loggers = new BrokerLoggers(parts.config().nodeId(), LogLevels.find());
+        this.handlers = List.of(
+                new AlterConfigsHandler(leader, sources), new IncrementalAlterConfigsHandler(leader, sources, loggers));
+    }
+
+    @Override
+    public List<Handler<?, ?>> handlers() {
+        return handlers;
+    }
+}

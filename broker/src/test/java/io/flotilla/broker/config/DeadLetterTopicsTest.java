@@ -1,0 +1,26 @@
+package io.flotilla.broker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.config.properties.AuthorizerProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class DeadLetterTopicsTest {
+    private static final Map<String, String> ACLS = Map.of("authorizer.class.name", AuthorizerProperties.STANDARD);
+
+    private static String problem(String topic, Map<String, String> properties, int format) {
+        var layers = new ConfigLayers(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(properties));
+        return DeadLetterTopics.problem(topic, null, layers, format);
+    }
+
+    @Test
+    void aclsReplaceTheDefaultPrefixOnceNoOlderBrokerCanLead() {
+        assertThat(problem("sales.dlq", ACLS, 7)).isNull();
+        assertThat(problem("sales.dlq", ACLS, 6)).contains("'dlq.'", "until the cluster reaches flotilla.version 7");
+        assertThat(problem("dlq.sales", ACLS, 6)).isNull();
+        assertThat(problem("sales.dlq", Map.of(), 7)).contains("'dlq.'").doesNotContain("until");
+    }
+}
