@@ -1,6 +1,5 @@
 package io.flotilla.broker;
 
-import io.flotilla.broker.features.cluster.ConfigComponent;
 import io.flotilla.broker.api.internal.TransferLeaderHandler;
 import io.flotilla.broker.balance.Successors;
 import io.flotilla.broker.component.Component;
@@ -19,6 +18,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.features.OptionalComponents;
 import io.flotilla.broker.features.cluster.BalanceComponent;
+import io.flotilla.broker.features.cluster.ConfigComponent;
 import io.flotilla.broker.features.cluster.ControllerComponent;
 import io.flotilla.broker.features.cluster.DescribeComponent;
 import io.flotilla.broker.features.cluster.FitnessComponent;

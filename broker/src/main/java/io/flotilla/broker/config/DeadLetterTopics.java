@@ -1,12 +1,12 @@
 package io.flotilla.broker.config;
 
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
-import io.flotilla.broker.config.read.ConfigSource;
-import io.flotilla.broker.config.read.Setting;
 import io.flotilla.broker.config.properties.ShareProperties;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.config.read.ConfigSource;
+import io.flotilla.broker.config.read.Setting;
+import io.flotilla.wire.format.FormatGate;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +28,11 @@ public final class DeadLetterTopics {
      *
      * @param configs what is set on the topic; null if it does not exist yet
      */
-    public static @Nullable String problem(String topic, @Nullable Map<String, String> configs, ConfigLayers layers, int formatVersion) {
+    public static @Nullable String problem(
+            String topic, @Nullable Map<String, String> configs, ConfigLayers layers, int formatVersion) {
         Setting prefix = layers.settings(ShareProperties.DEAD_LETTER_PREFIX).get(0);
-        boolean aclsDecide = prefix.source() == ConfigSource.DEFAULT_CONFIG && layers.value(AuthorizerProperties.AUTHORIZER) != null;
+        boolean aclsDecide =
+                prefix.source() == ConfigSource.DEFAULT_CONFIG && layers.value(AuthorizerProperties.AUTHORIZER) != null;
         FormatGate gate = FormatGate.AUTHORIZED_DEAD_LETTERS;
         String start = layers.value(ShareProperties.DEAD_LETTER_PREFIX);
         if (!topic.startsWith(start) && !(aclsDecide && gate.isOpenAt(formatVersion))) {

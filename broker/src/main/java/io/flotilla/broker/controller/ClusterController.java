@@ -1,8 +1,5 @@
 package io.flotilla.broker.controller;
 
-import java.util.UUID;
-import java.util.Set;
-import java.util.Map;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
@@ -59,6 +56,9 @@ import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
 import io.flotilla.wire.record.Record;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -276,7 +276,8 @@ public final class ClusterController implements StateMachine {
     }
 
     /** Also checks the rights that depend on what changes, among them those on the topics that each share group has read. */
-    public Outcome<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
+    public Outcome<AlterConfigsResponse> alterConfigs(
+            AlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
         return new ConfigChanges(state, layers(), sender, sourceTopics, TopicPolicy.of(state)).replace(request);
     }
 

@@ -1,14 +1,12 @@
 package io.flotilla.broker.controller;
 
-import io.flotilla.broker.controller.rules.DeadLetterRules;
-import java.util.UUID;
-import java.util.Map;
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.broker.controller.rules.ConfigRules;
+import io.flotilla.broker.controller.rules.DeadLetterRules;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.IcebergRules;
 import io.flotilla.broker.controller.rules.NewSettings;
@@ -42,12 +40,14 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -75,7 +75,12 @@ final class ConfigChanges {
     private final List<MachineRecord> records = new ArrayList<>();
 
     /** @param sourceTopics see {@link DeadLetterRules} */
-    ConfigChanges(MetadataState state, ConfigLayers layers, Permissions sender, Map<String, Set<UUID>> sourceTopics, TopicPolicy policy) {
+    ConfigChanges(
+            MetadataState state,
+            ConfigLayers layers,
+            Permissions sender,
+            Map<String, Set<UUID>> sourceTopics,
+            TopicPolicy policy) {
         this.policy = policy;
         this.sender = sender;
         this.state = state;

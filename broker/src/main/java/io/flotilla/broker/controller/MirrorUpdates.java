@@ -150,7 +150,8 @@ public final class MirrorUpdates {
         List<AlterConfigsRequest.Config> wanted = settingsOf(settings, topic.configs()).entrySet().stream()
                 .map(entry -> new AlterConfigsRequest.Config(entry.getKey(), entry.getValue()))
                 .toList();
-        Outcome<AlterConfigsResponse> changed = new ConfigChanges(state, layers, Permissions.ALL, Map.of(), TopicPolicy.NONE)
+        Outcome<AlterConfigsResponse> changed = new ConfigChanges(
+                        state, layers, Permissions.ALL, Map.of(), TopicPolicy.NONE)
                 .replace(new AlterConfigsRequest(
                         List.of(new AlterConfigsRequest.Resource(ConfigResource.TOPIC, topic.name(), wanted)), false));
         return new Outcome<>(

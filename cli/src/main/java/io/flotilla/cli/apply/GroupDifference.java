@@ -1,9 +1,9 @@
 package io.flotilla.cli.apply;
 
-import io.flotilla.client.ClientException;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.cli.apply.Change.Detail;
 import io.flotilla.cli.apply.Change.Step;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Configs;
 import io.flotilla.client.groups.ConfiguredGroups;
 import java.util.List;
@@ -49,18 +49,17 @@ final class GroupDifference {
         }
         List<Detail> checkable =
                 details.stream().filter(detail -> !awaitsTopic(detail)).toList();
-        planner.plan.changes.add(
-                new Change(Step.ALTER_GROUP, id, details, List.of(), validateOnly -> {
-                    try {
-                        alter(id, details, validateOnly);
-                    } catch (ClientException e) {
-                        // Brokers check the rights on a dead-letter topic first, and those do not depend on the plan.
-                        if (!validateOnly || e.isDenial() || checkable.equals(details)) {
-                            throw e;
-                        }
-                        alter(id, checkable, true);
-                    }
-                }));
+        planner.plan.changes.add(new Change(Step.ALTER_GROUP, id, details, List.of(), validateOnly -> {
+            try {
+                alter(id, details, validateOnly);
+            } catch (ClientException e) {
+                // Brokers check the rights on a dead-letter topic first, and those do not depend on the plan.
+                if (!validateOnly || e.isDenial() || checkable.equals(details)) {
+                    throw e;
+                }
+                alter(id, checkable, true);
+            }
+        }));
     }
 
     private void alter(String id, List<Detail> details, boolean validateOnly) {

@@ -29,10 +29,14 @@ class MirroredDeadLettersTest {
                         dir.resolve("here"),
                         "PLAINTEXT",
                         Map.of(
-                                "mirror.link.old.bootstrap.servers", there.address(),
-                                "mirror.sync.interval.ms", "100",
-                                "authorizer.class.name", AuthorizerProperties.STANDARD,
-                                "super.users", "User:ANONYMOUS"))) {
+                                "mirror.link.old.bootstrap.servers",
+                                there.address(),
+                                "mirror.sync.interval.ms",
+                                "100",
+                                "authorizer.class.name",
+                                AuthorizerProperties.STANDARD,
+                                "super.users",
+                                "User:ANONYMOUS"))) {
             run(here, "topic create dlq.sales" + ENABLE);
             run(there, "topic create dlq.pay" + ENABLE);
             run(there, "group alter pay.own" + NAME + "dlq.pay");

@@ -1,8 +1,5 @@
 package io.flotilla.client.admin;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Optional;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right;
 import io.flotilla.client.Right.Operation;
@@ -17,6 +14,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads and changes the settings of topics, groups, subscriptions and brokers. Failures are {@link ClientException}s. For one thread. */
 @NullMarked
 public final class Configs {
-    private static final Pattern NAMED_RIGHT = Pattern.compile("[^']* needs (READ|WRITE|CREATE) on (topic|group) '(.*)'");
+    private static final Pattern NAMED_RIGHT =
+            Pattern.compile("[^']* needs (READ|WRITE|CREATE) on (topic|group) '(.*)'");
     private static final byte SET = 0;
     private static final byte DELETE = 1;
 

@@ -1,6 +1,5 @@
 package io.flotilla.client.groups;
 
-import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.connection.BrokerProbe;
@@ -9,6 +8,7 @@ import io.flotilla.client.topics.Partial;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteGroupsResponse;
+import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.ListIdleGroupsRequest;

@@ -1,10 +1,8 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.request.Handler;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ErrorCode;
@@ -12,6 +10,8 @@ import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsRequest.Resource;
 import io.flotilla.wire.message.AlterConfigsResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** AlterConfigs (KIP-133): replaces everything that is set on a resource. All versions mean the same. */
 public final class AlterConfigsHandler implements Handler<AlterConfigsRequest, AlterConfigsResponse> {
@@ -26,10 +26,12 @@ public final class AlterConfigsHandler implements Handler<AlterConfigsRequest, A
     @Override
     public CompletableFuture<AlterConfigsResponse> handle(RequestContext context, AlterConfigsRequest request) {
         Stream<String> groups = request.resources().stream()
-                .filter(resource -> SourceTopics.matter(resource.resourceType(), resource.configs().stream().map(AlterConfigsRequest.Config::name)))
+                .filter(resource -> SourceTopics.matter(
+                        resource.resourceType(), resource.configs().stream().map(AlterConfigsRequest.Config::name)))
                 .map(Resource::resourceName);
         return sources.of(context, groups)
-                .thenCompose(read -> leader.run(controller -> controller.alterConfigs(request, context.permissions(), read)));
+                .thenCompose(read ->
+                        leader.run(controller -> controller.alterConfigs(request, context.permissions(), read)));
     }
 
     @Override

@@ -1,11 +1,10 @@
 package io.flotilla.broker.api.admin;
 
-import io.flotilla.broker.request.Handler;
-import java.util.stream.Stream;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.frame.ErrorCode;
@@ -14,6 +13,7 @@ import io.flotilla.wire.message.IncrementalAlterConfigsRequest.Resource;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** IncrementalAlterConfigs (KIP-339): sets and takes back single values. Each broker changes its own loggers. */
 public final class IncrementalAlterConfigsHandler
@@ -39,10 +39,13 @@ public final class IncrementalAlterConfigsHandler
             RequestContext context, IncrementalAlterConfigsRequest request) {
         if (!isLocal(request)) {
             Stream<String> groups = request.resources().stream()
-                .filter(resource -> SourceTopics.matter(resource.resourceType(), resource.configs().stream().map(IncrementalAlterConfigsRequest.Config::name)))
-                .map(Resource::resourceName);
-        return sources.of(context, groups)
-                .thenCompose(read -> leader.run(controller -> controller.alterConfigs(request, context.permissions(), read)));
+                    .filter(resource -> SourceTopics.matter(
+                            resource.resourceType(),
+                            resource.configs().stream().map(IncrementalAlterConfigsRequest.Config::name)))
+                    .map(Resource::resourceName);
+            return sources.of(context, groups)
+                    .thenCompose(read ->
+                            leader.run(controller -> controller.alterConfigs(request, context.permissions(), read)));
         }
         return CompletableFuture.completedFuture(IncrementalAlterConfigsResponse.builder()
                 .responses(request.resources().stream()

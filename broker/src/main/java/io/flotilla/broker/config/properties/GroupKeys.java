@@ -95,10 +95,15 @@ public final class GroupKeys {
             .since(FormatGate.SETTINGS_OF_FORMAT_5)
             .doc("How old a batch must be before a share group first delivers it, in milliseconds."));
 
-    public static final GroupKey<String> DEAD_LETTER_TOPIC = plain(Property.parsed(
-                    "errors.deadletterqueue.topic.name", ValueType.STRING, "a topic name, or empty", text -> text)
-            .byDefault("")
-            .doc("The topic for records that a share group rejects or gives up on. Empty for none. Naming it needs the right to write to it."));
+    public static final GroupKey<String> DEAD_LETTER_TOPIC = plain(
+            Property.parsed(
+                            "errors.deadletterqueue.topic.name",
+                            ValueType.STRING,
+                            "a topic name, or empty",
+                            text -> text)
+                    .byDefault("")
+                    .doc(
+                            "The topic for records that a share group rejects or gives up on. Empty for none. Naming it needs the right to write to it."));
 
     public static final GroupKey<Boolean> DEAD_LETTER_COPY = plain(
             Property.bool("errors.deadletterqueue.copy.record.enable")

@@ -22,7 +22,8 @@ public final class ShareProperties {
             .byDefault("dlq.")
             .changeable()
             .since(FormatGate.SETTINGS_OF_FORMAT_4)
-            .doc("Share groups write dead letters only to topics whose name starts with this. Empty allows any name, and so does the default while ACLs are on.");
+            .doc(
+                    "Share groups write dead letters only to topics whose name starts with this. Empty allows any name, and so does the default while ACLs are on.");
 
     public static final Property<Boolean> DEAD_LETTER_AUTO_CREATE = SECTION.bool(
                     "errors.deadletterqueue.auto.create.topics.enable")

@@ -20,7 +20,8 @@ public final class ConfigComponent implements Component {
     private final List<Handler<?, ?>> handlers;
 
     public ConfigComponent(BrokerParts parts, MetadataLeader leader, ShareOffsets shareOffsets) {
-        SourceTopics sources = new SourceTopics(group -> shareOffsets.list(group).thenApply(Map::keySet));
+        SourceTopics sources =
+                new SourceTopics(group -> shareOffsets.list(group).thenApply(Map::keySet));
         BrokerLoggers loggers = new BrokerLoggers(parts.config().nodeId(), LogLevels.find());
         this.handlers = List.of(
                 new AlterConfigsHandler(leader, sources), new IncrementalAlterConfigsHandler(leader, sources, loggers));

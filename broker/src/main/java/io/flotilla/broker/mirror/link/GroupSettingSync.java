@@ -1,13 +1,13 @@
 package io.flotilla.broker.mirror.link;
 
-import io.flotilla.broker.metadata.mirror.MirrorTopic;
-import io.flotilla.broker.metadata.TopicInfo;
-import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.config.PauseSetting;
+import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
@@ -91,7 +91,11 @@ final class GroupSettingSync {
             if (!value.equals(current.get(name))) {
                 Config change = new Config(name, SET, value);
                 if (needsUser(round, change)) {
-                    report(round, id, change, "the link does not copy that topic, so a user who may write to it must set this with `flotilla group alter`");
+                    report(
+                            round,
+                            id,
+                            change,
+                            "the link does not copy that topic, so a user who may write to it must set this with `flotilla group alter`");
                 } else {
                     changes.add(change);
                 }

@@ -65,7 +65,11 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         ConfigLayers layers =
                 new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
         TopicInfo target = image.topic(topic);
-        String problem = DeadLetterTopics.problem(topic, target == null ? null : target.configs(), layers, image.features().formatVersion());
+        String problem = DeadLetterTopics.problem(
+                topic,
+                target == null ? null : target.configs(),
+                layers,
+                image.features().formatVersion());
         if (problem != null) {
             return failure(problem);
         }
