@@ -1,3 +1,4 @@
+@import io.flotilla.broker.security.acl.Operation
 @import io.flotilla.client.admin.Traffic
 @import io.flotilla.console.topics.*
 @import io.flotilla.console.web.*
@@ -6,6 +7,7 @@
 @template.layout(visit = visit, title = "Topics", section = "Topics", content = @`
   <div class="heading">
     <h1>Topics</h1>
+    @if(visit.may().onCluster(Operation.DESCRIBE))<a href="/topic-rules">Rules</a>@endif
     @if(!visit.readOnly() && visit.may().createTopics())<a class="button primary push" href="/new-topic">Create topic</a>@endif
   </div>
   <form class="toolbar" role="search" action="/topics">

@@ -48,8 +48,8 @@ public final class SettingUnits {
             "gb", 1_000_000_000L,
             "tb", 1_000_000_000_000L);
 
-    private static final Pattern SIZE_NAME =
-            Pattern.compile(".*(\\.bytes(\\..*)?|_byte_rate|\\.throttled\\.rate|\\.(buffer|receive)\\.size)");
+    private static final Pattern SIZE_NAME = Pattern.compile(
+            ".*(\\.bytes(\\..*)?|_byte_rate|total-size|\\.throttled\\.rate|\\.(buffer|receive)\\.size)");
     private static final Pattern PART = Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?) ?([a-zA-Z]{1,12}) ?");
     private static final Pattern PARTS = Pattern.compile("(?:" + PART + "){1,6}");
 

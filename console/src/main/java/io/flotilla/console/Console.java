@@ -32,6 +32,7 @@ import io.flotilla.console.partition.PartitionPage;
 import io.flotilla.console.records.RecordPages;
 import io.flotilla.console.schemas.RegistryAccess;
 import io.flotilla.console.schemas.SchemaPages;
+import io.flotilla.console.topics.RuleUsePage;
 import io.flotilla.console.topics.TopicActions;
 import io.flotilla.console.topics.TopicListPage;
 import io.flotilla.console.topics.TopicPage;
@@ -100,6 +101,7 @@ public final class Console implements AutoCloseable {
         MovePages.addTo(router);
         PartitionMove.addTo(router);
         TopicListPage.addTo(router);
+        RuleUsePage.addTo(router);
         TopicPage.addTo(router);
         TopicSettingsPage.addTo(router);
         TopicActions.addTo(router);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.flotilla.broker.config.topicrules.AllowedValues;
 import io.flotilla.broker.config.topicrules.TopicRule;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Topic rules are refused with {@link IllegalArgumentException}, or allow each single value that they name. */
 public final class TopicRulesFuzzer {
@@ -12,7 +13,7 @@ public final class TopicRulesFuzzer {
 
     public static List<byte[]> seeds() {
         return List.of("""
-                [{"match": "a.*", "partitions": "1..4", "settings": {"retention.ms": ["5..", -1]}}, {"match": ".*", "refuse": "x"}]
+                [{"match": "a.*", "partitions": "1..4", "total-partitions": 9, "total-size": "1024", "settings": {"retention.ms": ["5..", -1]}}, {"match": ".*", "refuse": "x"}]
                 """.getBytes(UTF_8));
     }
 
@@ -24,6 +25,9 @@ public final class TopicRulesFuzzer {
             return;
         }
         for (TopicRule rule : rules) {
+            Fuzz.check(
+                    Stream.of(rule.totalPartitions(), rule.totalSize()).allMatch(total -> total == null || total >= 0),
+                    "a total is negative");
             for (AllowedValues allowed : rule.settings()) {
                 Fuzz.check(
                         allowed.choices().stream()

@@ -54,6 +54,7 @@ import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
+import io.flotilla.wire.message.DescribeTopicRulesRequest;
 import io.flotilla.wire.message.DescribeTopicUsageRequest;
 import io.flotilla.wire.message.DescribeTrafficRequest;
 import io.flotilla.wire.message.DescribeTransactionsRequest;
@@ -701,6 +702,10 @@ final class RequiredRights {
                 row(
                         "DescribeTraffic",
                         (topic, version) -> DescribeTrafficRequest.builder().build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "DescribeTopicRules",
+                        (topic, version) -> DescribeTopicRulesRequest.builder().build(),
                         cluster(DESCRIBE)),
                 row(
                         "DescribeBalance",

@@ -1,10 +1,12 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
+import io.flotilla.broker.controller.rules.RuleTotals;
 import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.StateMachine;
@@ -40,6 +42,7 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsResponse;
+import io.flotilla.wire.message.DescribeTopicRulesResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
@@ -70,6 +73,7 @@ import java.util.random.RandomGenerator;
 public final class ClusterController implements StateMachine {
     private final MetadataLoader loader = new MetadataLoader();
     private final int term;
+    private final Timers timers;
     private final BrokerConfig config;
     private final List<InternalTopic> internalTopics;
     private final Liveness liveness;
@@ -81,6 +85,10 @@ public final class ClusterController implements StateMachine {
     private MetadataState state = loader.state();
 
     private Runnable onLoaded = () -> {};
+    private boolean isLoaded;
+
+    /** Null until its first use; read it through {@link #totals()}. */
+    private RuleTotals totals;
 
     /**
      * @param term in which this broker leads the metadata
@@ -92,6 +100,7 @@ public final class ClusterController implements StateMachine {
      */
     public ClusterController(
             int term,
+            Timers timers,
             BrokerConfig config,
             List<InternalTopic> internalTopics,
             Liveness liveness,
@@ -99,6 +108,7 @@ public final class ClusterController implements StateMachine {
             Supplier<List<LogId>> logs,
             boolean disksIgnoreCase) {
         this.term = term;
+        this.timers = timers;
         this.config = config;
         this.internalTopics = internalTopics;
         this.liveness = liveness;
@@ -109,8 +119,12 @@ public final class ClusterController implements StateMachine {
 
     @Override
     public void replay(Record record) {
+        ConfigLayers before = isLoaded ? layers() : null;
         loader.replay(record);
         state = loader.state();
+        if (before != null && !before.equals(layers())) {
+            startCountingTopics();
+        }
     }
 
     @Override
@@ -124,11 +138,27 @@ public final class ClusterController implements StateMachine {
 
     @Override
     public void loaded() {
+        isLoaded = true;
         onLoaded.run();
+        startCountingTopics();
+    }
+
+    /** Counts the topics of each rule in slices, so that no request has to match all their names. */
+    private void startCountingTopics() {
+        if (state.clusterConfigs.containsKey(BrokerProperties.TOPIC_RULES.name())) {
+            timers.schedule(RuleTotals.class, 0, this::countTopics);
+        }
+    }
+
+    private Outcome<Void> countTopics() {
+        if (totals().countSlice()) {
+            timers.schedule(RuleTotals.class, 1, this::countTopics);
+        }
+        return Outcome.read(null);
     }
 
     /** Has this controller begin by setting {@code log.cleanup.paused}. Call before it has loaded. */
-    public void pauseCleanupWhenLoaded(Timers timers) {
+    public void pauseCleanupWhenLoaded() {
         onLoaded = () -> timers.execute(this::pauseCleanup);
     }
 
@@ -202,7 +232,7 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request, MutationQuota quota) {
-        return topicCreation().create(request, quota);
+        return topicCreation().create(request, quota, policy());
     }
 
     /** Creates a topic whose partitions have their base in the object store. */
@@ -216,7 +246,7 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request, MutationQuota quota) {
-        return new PartitionCreation(state, config, layers(), liveness).create(request, quota);
+        return new PartitionCreation(state, config, layers(), liveness, policy()).create(request, quota);
     }
 
     public Outcome<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request) {
@@ -259,7 +289,7 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<AlterPartitionReassignmentsResponse> alterReassignments(AlterPartitionReassignmentsRequest request) {
-        return new Reassignments(state, EvenFactorPolicy.of(config), TopicPolicy.of(state)).alter(request);
+        return new Reassignments(state, EvenFactorPolicy.of(config), policy()).alter(request);
     }
 
     public Outcome<ListPartitionReassignmentsResponse> listReassignments(ListPartitionReassignmentsRequest request) {
@@ -278,7 +308,7 @@ public final class ClusterController implements StateMachine {
     /** Also checks the rights that depend on what changes, among them those on the topics that each share group has read. */
     public Outcome<AlterConfigsResponse> alterConfigs(
             AlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
-        return new ConfigChanges(state, layers(), sender, sourceTopics, TopicPolicy.of(state)).replace(request);
+        return new ConfigChanges(state, layers(), sender, sourceTopics, policy()).replace(request);
     }
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(IncrementalAlterConfigsRequest request) {
@@ -287,7 +317,11 @@ public final class ClusterController implements StateMachine {
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(
             IncrementalAlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
-        return new ConfigChanges(state, layers(), sender, sourceTopics, TopicPolicy.of(state)).change(request);
+        return new ConfigChanges(state, layers(), sender, sourceTopics, policy()).change(request);
+    }
+
+    public Outcome<DescribeTopicRulesResponse> describeTopicRules() {
+        return Outcome.read(totals().describe());
     }
 
     /** Changes SCRAM credentials; {@code newKey} is secret random bytes, for a cluster that gets its first user. */
@@ -312,6 +346,19 @@ public final class ClusterController implements StateMachine {
 
     private TopicCreation topicCreation() {
         return new TopicCreation(state, config, defaults(), layers(), liveness, random, disksIgnoreCase);
+    }
+
+    private TopicPolicy policy() {
+        return new TopicPolicy(totals());
+    }
+
+    private RuleTotals totals() {
+        ConfigLayers layers = layers();
+        if (totals == null || !totals.layers().equals(layers)) {
+            totals = new RuleTotals(state.image(), layers);
+        }
+        totals.follow(state.image());
+        return totals;
     }
 
     private ConfigLayers layers() {

@@ -31,10 +31,11 @@ final class PartitionCreation {
     private final TopicPolicy policy;
     private final List<MachineRecord> records = new ArrayList<>();
 
-    PartitionCreation(MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness) {
+    PartitionCreation(
+            MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness, TopicPolicy policy) {
         this.state = state;
         this.planner = new PartitionPlanner(state, config, layers, liveness);
-        this.policy = TopicPolicy.of(state);
+        this.policy = policy;
     }
 
     Outcome<CreatePartitionsResponse> create(CreatePartitionsRequest request, MutationQuota quota) {
@@ -69,8 +70,11 @@ final class PartitionCreation {
                         "Topic '%s' is a mirror of link %s; add the partitions at the source, or promote the topic first"
                                 .formatted(topic.name(), mirror.link()));
             }
+            checkCount(existing, topic);
+            TopicPolicy.Approval approval = policy.checkPartitions(existing, topic.count());
             List<List<Integer>> added = plan(existing, topic);
             Refusal.unlessWithin(quota, added.size());
+            approval.accept();
             records.add(RecordType.encode(new ClusterPartitionsRecord(
                     existing.id(),
                     existing.partitions(),
@@ -84,7 +88,7 @@ final class PartitionCreation {
         }
     }
 
-    private List<List<Integer>> plan(TopicInfo existing, CreatePartitionsRequest.Topic topic) {
+    private void checkCount(TopicInfo existing, CreatePartitionsRequest.Topic topic) {
         if (existing.internal()) {
             // What is kept there is found by a hash over their number: groups would lose sight of their offsets.
             throw new Refusal(
@@ -100,7 +104,9 @@ final class PartitionCreation {
                     "Topic '%s' has %s; the new number must be larger, not %d"
                             .formatted(topic.name(), Counts.of(existing.partitions(), "partition"), topic.count()));
         }
-        policy.checkPartitions(topic.name(), topic.count());
+    }
+
+    private List<List<Integer>> plan(TopicInfo existing, CreatePartitionsRequest.Topic topic) {
         int more = topic.count() - existing.partitions();
         if (topic.assignments() == null) {
             return planner.place(

@@ -140,7 +140,7 @@ final class Reassignments {
         checkStayingBrokers(topic, partition, target.size());
         if (target.size() != now.origin().size()) {
             evenFactors.check(target.size(), topic.internal());
-            policy.checkReplicationFactor(topic.name(), target.size());
+            policy.checkReplicationFactor(topic, partition, target.size()).accept();
             if (target.size() == 2 && resized.add(topic.name())) {
                 EvenFactorPolicy.warnOfTwo("Partition " + topic.name() + "-" + partition, target.size());
             }

@@ -85,8 +85,7 @@ final class TopicCreation {
         this.planner = new PartitionPlanner(state, config, layers, liveness);
     }
 
-    Outcome<CreateTopicsResponse> create(CreateTopicsRequest request, MutationQuota quota) {
-        TopicPolicy policy = TopicPolicy.of(state);
+    Outcome<CreateTopicsResponse> create(CreateTopicsRequest request, MutationQuota quota, TopicPolicy policy) {
         Set<String> repeated = Duplicates.in(request.topics(), CreateTopicsRequest.Topic::name);
         List<CreateTopicsResponse.Topic> results = new ArrayList<>();
         for (CreateTopicsRequest.Topic topic : request.topics()) {
@@ -156,7 +155,7 @@ final class TopicCreation {
                         ErrorCode.POLICY_VIOLATION,
                         SchemasTopic.RESERVED + ", and needs one partition and cleanup.policy=compact");
             }
-            policy.checkNew(topic.name(), replicas.size(), replicas.get(0).size(), configs, layers);
+            TopicPolicy.Approval approval = policy.checkNew(topic.name(), replicas, configs);
             policy.checkTable(topic.name(), Map.of(), configs, layers);
             // A taken name must not keep records from coming back. The table still serves only the topic whose id it
             // has.
@@ -166,6 +165,7 @@ final class TopicCreation {
             if (!validateOnly) {
                 Refusal.unlessWithin(quota, replicas.size());
             }
+            approval.accept();
             UUID id = ids.get();
             add(topic.name(), id, replicas, configs);
             records.addAll(Pins.pin(state, id, 0, topic.assignments().size()));

@@ -3,6 +3,7 @@ package io.flotilla.broker.controller;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TestLiveness;
@@ -10,17 +11,39 @@ import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A controller whose commands take effect at once, with the log it would have written. */
 public final class Controllers {
     final ClusterController machine;
     final TestLiveness live = new TestLiveness(0, 100);
     public final List<Record> log = new ArrayList<>();
+
+    private final Map<Object, Supplier<? extends Outcome<?>>> timers = new LinkedHashMap<>();
+
+    /** Timers that fire only in {@link #runTimer}. */
+    private final class ManualTimers implements Timers {
+        @Override
+        public void schedule(Object key, long delayMs, Supplier<? extends Outcome<?>> command) {
+            timers.put(key, command);
+        }
+
+        @Override
+        public void execute(Supplier<? extends Outcome<?>> command) {
+            timers.put(command, command);
+        }
+
+        @Override
+        public void cancel(Object key) {
+            timers.remove(key);
+        }
+    }
 
     /** No brokers yet; broker 0 is alive. */
     Controllers(Map<String, String> properties) {
@@ -35,6 +58,7 @@ public final class Controllers {
         BrokerConfig config = BrokerConfig.of(all);
         machine = new ClusterController(
                 term,
+                new ManualTimers(),
                 config,
                 List.of(GroupCoordinators.topic(config)),
                 live,
@@ -85,6 +109,16 @@ public final class Controllers {
             machine.replay(appended);
         }
         return outcome.response();
+    }
+
+    /** Runs the oldest timer, and returns whether there was one. */
+    boolean runTimer() {
+        if (timers.isEmpty()) {
+            return false;
+        }
+        Outcome<?> outcome = timers.remove(timers.keySet().iterator().next()).get();
+        run(machine -> outcome);
+        return true;
     }
 
     /** A leader of a later term that has this log without what came from an offset on. */

@@ -2,6 +2,7 @@ package io.flotilla.cli.apply;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.StickySettings;
+import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.cli.apply.Change.Detail;
 import io.flotilla.client.SettingUnits;
 import io.flotilla.client.admin.Configs;
@@ -91,7 +92,7 @@ final class SettingValues {
         }
         List<String> units = name.endsWith(".ms")
                 ? List.of("d", "h", "m", "s")
-                : name.endsWith(".bytes") || name.endsWith("_byte_rate")
+                : name.endsWith(".bytes") || name.endsWith("_byte_rate") || name.equals(TopicRule.TOTAL_SIZE)
                         ? List.of("TiB", "GiB", "MiB", "KiB")
                         : List.of();
         long amount = Long.parseLong(value);

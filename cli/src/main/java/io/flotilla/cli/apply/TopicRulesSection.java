@@ -45,6 +45,8 @@ final class TopicRulesSection {
                             key,
                             switch (key) {
                                 case TopicRule.MATCH, TopicRule.REFUSE, TopicRule.TABLE -> value.text();
+                                case TopicRule.TOTAL_PARTITIONS, TopicRule.TOTAL_SIZE ->
+                                    SettingUnits.plain(key, value.text());
                                 case TopicRule.SETTINGS ->
                                     value.entries(MAX_DETAILS).entrySet().stream()
                                             .collect(Collectors.toMap(
@@ -84,6 +86,14 @@ final class TopicRulesSection {
         fields.putAll(limits(rule.shape(), units));
         if (rule.table() != null) {
             fields.put(TopicRule.TABLE, rule.table().match());
+}
+        if (rule.totalPartitions() != null) {
+            fields.put(TopicRule.TOTAL_PARTITIONS, rule.totalPartitions());
+        }
+        if (rule.totalSize() != null) {
+            fields.put(
+                    TopicRule.TOTAL_SIZE,
+                    units.apply(TopicRule.TOTAL_SIZE, rule.totalSize().toString()));
         }
         if (!rule.settings().isEmpty()) {
             fields.put(TopicRule.SETTINGS, limits(rule.settings(), units));

@@ -91,10 +91,11 @@ public final class ClusterInspector {
         Partition metadata = metadata(brokers, running);
         List<Partition> partitions =
                 partitions(topics(), links.connectsAll(running) ? new LeaderViews(Map.of()) : leaderViews(), brokers);
-        Optional<Balancing.Status> balance = brokers.stream()
+        Optional<Broker> leader = brokers.stream()
                 .filter(broker -> broker.id() == metadata.leader() && broker.presence() == Presence.ANSWERS)
-                .findFirst()
-                .flatMap(this::balance);
+                .findFirst();
+        Optional<Balancing.Status> balance = leader.flatMap(this::balance);
+        List<TopicRuleUse> topicRules = leader.map(this::topicRules).orElse(List.of());
         return new ClusterState(
                 cluster.clusterId(),
                 ClusterSplit.in(replicaReports()),
@@ -107,6 +108,7 @@ public final class ClusterInspector {
                 fromAll(report -> report.memoryProblems),
                 fromAll(report -> report.mirrors),
                 fromAll(report -> report.tables),
+                topicRules,
                 List.copyOf(unread));
     }
 
@@ -162,12 +164,7 @@ public final class ClusterInspector {
     }
 
     private LeaderViews leaderViews() {
-        BrokerSurvey<MetadataResponse> survey = BrokerSurvey.of(
-                client,
-                registered.values().stream()
-                        .filter(broker -> answers.containsKey(broker.brokerId()))
-                        .toList(),
-                probe -> probe.ask(ALL_TOPICS));
+        BrokerSurvey<MetadataResponse> survey = BrokerSurvey.of(client, answering(), probe -> probe.ask(ALL_TOPICS));
         survey.failures()
                 .forEach((id, failure) ->
                         unread.add("which partitions broker " + id + " leads: " + failure.getMessage()));
@@ -314,6 +311,24 @@ public final class ClusterInspector {
             unread.add(MIN_IN_SYNC + ": " + e.getMessage());
         }
         return byTopic;
+    }
+
+    /** The finding is only advice, so a leader that changes meanwhile does not make the check incomplete. */
+    private List<TopicRuleUse> topicRules(Broker leader) {
+        var rules = BrokerSurvey.of(
+                client,
+                List.of(Objects.requireNonNull(registered.get(leader.id()))),
+                probe -> TopicRuleUse.rules(client, probe));
+        return TopicRuleUse.measure(rules.answers().getOrDefault(leader.id(), List.of()), request -> BrokerSurvey.of(
+                        client, answering(), probe -> probe.ask(request))
+                .answers()
+                .values());
+    }
+
+    private List<DescribeClusterResponse.Broker> answering() {
+        return registered.values().stream()
+                .filter(broker -> answers.containsKey(broker.brokerId()))
+                .toList();
     }
 
     private Optional<Balancing.Status> balance(Broker leader) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions those of all topics
  * @param balance empty while the metadata has no leader, and for a release without the balancer
  * @param mirrorReports each broker's view of each mirror link
+ * @param topicRules empty while the metadata has no leader
  * @param unread what could not be read, and why
  */
 @NullMarked
@@ -37,6 +38,7 @@ public record ClusterState(
         List<DescribeMemoryResponse.Problem> memoryProblems,
         List<DescribeMirrorsResponse.Link> mirrorReports,
         List<IcebergTable> tables,
+        List<TopicRuleUse> topicRules,
         List<String> unread) {
     /** The {@link Partition#leader} of a partition that has none. */
     public static final int NO_LEADER = -1;

@@ -5,6 +5,7 @@ import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.DiskForecast;
+import io.flotilla.client.admin.TopicRuleUse;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.StrayLogs;
 import io.flotilla.wire.message.ReplicaCodes;
@@ -32,6 +33,18 @@ final class DiskChecks {
                 .filter(Disk::slow)
                 .map(disk -> new Finding(
                         Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
+    }
+
+    static Stream<Finding> topicRules(ClusterState cluster) {
+        return cluster.topicRules().stream()
+                .filter(TopicRuleUse::isOverSize)
+                .map(use -> new Finding(
+                        Kind.TOPIC_RULE_OVER_SIZE,
+                        "The topics of the rule for '%s' take %s, more than its total-size of %s"
+                                .formatted(
+                                        use.rule().match(),
+                                        Amounts.bytes(use.storedBytes()),
+                                        Amounts.bytes(use.rule().maxBytes()))));
     }
 
     static Stream<Finding> strayLogs(ClusterState cluster) {

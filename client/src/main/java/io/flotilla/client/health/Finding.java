@@ -109,6 +109,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         DISK_FORECAST(Severity.INFO, "Unless retention begins to delete by then, shorten it or add space."),
+        TOPIC_RULE_OVER_SIZE(
+                Severity.INFO,
+                "Look for large compacted topics and segments with `flotilla topic list`, or raise the total; see docs/operate/teams.md."),
         STRAY_LOGS(Severity.INFO, ""),
         STORE_LOST_OBJECTS(Severity.INFO, "Brokers save again what they still have. " + Kind.CHECK_BUCKET),
         MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),

@@ -24,6 +24,7 @@ public record Health(List<Finding> findings) {
             BrokerChecks::clocks,
             DiskChecks::disks,
             DiskChecks::strayLogs,
+            DiskChecks::topicRules,
             DiskChecks::slowDisks,
             BrokerChecks::restored,
             BrokerChecks::pausedCleanup,

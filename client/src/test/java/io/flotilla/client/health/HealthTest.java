@@ -443,6 +443,7 @@ class HealthTest {
                 memory,
                 mirrors,
                 tables,
+                List.of(),
                 unread);
     }
 

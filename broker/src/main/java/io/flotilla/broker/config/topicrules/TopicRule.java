@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param table what the whole name of such a topic's Iceberg table, {@code NAMESPACE.NAME}, must match; null for any name
  * @param shape the limits for {@link #PARTITIONS} and {@link #REPLICATION_FACTOR}, where the rule has them
  * @param settings ordered by name
+ * @param totalPartitions the most partitions of all topics that the rule decides; null if there is no limit
+ * @param totalSize the same for the bytes that their settings allow
  */
 public record TopicRule(
         String match,
@@ -30,14 +32,19 @@ public record TopicRule(
         @Nullable String refusal,
         @Nullable Table table,
         List<AllowedValues> shape,
-        List<AllowedValues> settings) {
+        List<AllowedValues> settings,
+        @Nullable Long totalPartitions,
+        @Nullable Long totalSize) {
     public static final String MATCH = "match";
     public static final String REFUSE = "refuse";
     public static final String PARTITIONS = "partitions";
     public static final String REPLICATION_FACTOR = "replication-factor";
     public static final String SETTINGS = "settings";
     public static final String TABLE = "iceberg-table";
-    public static final List<String> KEYS = List.of(MATCH, REFUSE, PARTITIONS, REPLICATION_FACTOR, SETTINGS, TABLE);
+    public static final String TOTAL_PARTITIONS = "total-partitions";
+    public static final String TOTAL_SIZE = "total-size";
+    public static final List<String> KEYS =
+            List.of(MATCH, REFUSE, PARTITIONS, REPLICATION_FACTOR, TOTAL_PARTITIONS, TOTAL_SIZE, SETTINGS, TABLE);
 
     /** Fits a string in every version of DescribeConfigs. */
     private static final int MAX_BYTES = 32_000;
@@ -91,7 +98,29 @@ public record TopicRule(
                 .map(name -> allowed(setting(name), limits.get(name)))
                 .toList();
         Table table = fields.containsKey(TABLE) ? within(TABLE, () -> Table.of(text(fields.get(TABLE)))) : null;
-        return new TopicRule(match, within(MATCH, () -> ClientRegex.compile(match)), refusal, table, shape, settings);
+        return new TopicRule(
+                match,
+                within(MATCH, () -> ClientRegex.compile(match)),
+                refusal, table,
+                shape,
+                settings,
+                total(fields, TOTAL_PARTITIONS),
+                total(fields, TOTAL_SIZE));
+    }
+
+    public boolean hasTotals() {
+        return totalPartitions != null || totalSize != null;
+    }
+
+    private static @Nullable Long total(Map<?, ?> fields, String key) {
+        if (!fields.containsKey(key)) {
+            return null;
+        }
+        String text = within(key, () -> text(fields.get(key))).strip();
+        require(
+                text.matches("[0-9]{1,18}"),
+                key + " must be one whole number of at most 18 digits, not '" + text + "'; for no limit, leave it out");
+        return Long.valueOf(text);
     }
 
     private static Property<?> setting(String name) {

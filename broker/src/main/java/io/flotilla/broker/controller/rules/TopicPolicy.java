@@ -8,109 +8,149 @@ import io.flotilla.broker.config.topicrules.AllowedValues;
 import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.FeatureLevels;
-import io.flotilla.broker.metadata.MetadataState;
-import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces {@code topic.rules}: the first rule that matches a topic judges the values that a request changes. Checks take settings that
- * {@link ConfigRules} accepted, and throw {@link Refusal}. Immutable.
+ * {@link ConfigRules} accepted, and throw {@link Refusal}. Made for one request, whose accepted changes count toward the totals.
  */
 @NullMarked
 public final class TopicPolicy {
-    /** For restores, mirrors and the balancer. */
-    public static final TopicPolicy NONE = new TopicPolicy(List.of());
+    /** For restores, mirrors and the balancer. Their topics pass, and count from then on. */
+    public static final TopicPolicy NONE = new TopicPolicy(null);
 
     private static final String SETTING = BrokerProperties.TOPIC_RULES.name();
 
-    private final List<TopicRule> rules;
+    private final @Nullable RuleTotals totals;
 
-    private TopicPolicy(List<TopicRule> rules) {
-        this.rules = rules;
+    /** What this request has added, which the metadata lacks yet. */
+    private final Map<RuleTotals.Account, TopicUse> accepted = new HashMap<>();
+
+    /** A change that the rules allow. */
+    public interface Approval {
+        /** Counts the change toward the totals for the rest of the request. Call it once nothing else can refuse the change. */
+        void accept();
     }
 
-    public static TopicPolicy of(MetadataState state) {
-        String json = state.clusterConfigs.get(SETTING);
-        return json == null ? NONE : new TopicPolicy(TopicRule.parseAll(json));
+    /** @param totals must have followed the present metadata; null for no rules */
+    public TopicPolicy(@Nullable RuleTotals totals) {
+        this.totals = totals;
     }
 
     /** Checks the rules themselves, if these settings of brokers have any. */
     public static void checkRules(ConfigResource brokers, Map<String, String> settings, FeatureLevels features) {
-        String json = settings.get(SETTING);
-        if (json == null) {
-            return;
-        }
+        List<TopicRule> rules;
         try {
-            List<TopicRule> rules = TopicRule.parseAll(json);
-            if (rules.stream().anyMatch(rule -> rule.table() != null)) {
-                Refusal.unlessFormat("A rule with " + TopicRule.TABLE, FormatGate.TOPIC_RULE_EXTENSIONS, features);
-            }
-            if (!rules.isEmpty() && !brokers.isAllBrokers()) {
-                throw new Refusal(ErrorCode.INVALID_REQUEST, SETTING + " can only be set for all brokers");
-            }
+            rules = TopicRule.parseAll(settings.getOrDefault(SETTING, "[]"));
         } catch (IllegalArgumentException e) {
             throw new Refusal(ErrorCode.INVALID_REQUEST, SETTING + ": " + e.getMessage());
         }
+        if (!rules.isEmpty() && !brokers.isAllBrokers()) {
+            throw new Refusal(ErrorCode.INVALID_REQUEST, SETTING + " can only be set for all brokers");
+        }
+        if (rules.stream().anyMatch(rule -> rule.table() != null)) {
+            Refusal.unlessFormat("A rule with " + TopicRule.TABLE, FormatGate.TOPIC_RULE_EXTENSIONS, features);
+        }
+        if (rules.stream().anyMatch(TopicRule::hasTotals)) {
+            Refusal.unlessFormat("A total in " + SETTING, FormatGate.TOPIC_RULE_EXTENSIONS, features);
+        }
     }
 
-    public void checkNew(
-            String topic, int partitions, int replicationFactor, Map<String, String> settings, ConfigLayers layers) {
-        check(
+    /** @param replicas for each partition */
+    public Approval checkNew(String topic, List<List<Integer>> replicas, Map<String, String> settings) {
+        int factor = replicas.get(0).size();
+        return check(
                 topic,
-                rule -> rule.refusal() != null
-                        ? Stream.of(rule.refusal())
-                        : Stream.of(
-                                        judgeShape(rule, TopicRule.PARTITIONS, partitions),
-                                        judgeShape(rule, TopicRule.REPLICATION_FACTOR, replicationFactor),
-                                        rule.settings().stream()
-                                                .flatMap(allowed -> judgeSetting(allowed, settings, layers)))
-                                .flatMap(violations -> violations));
+                layers -> TopicUse.of(replicas.size(), (long) replicas.size() * factor, settings, layers),
+                (rule, layers) -> {
+                    if (rule.refusal() != null) {
+                        throw breach(topic, rule, List.of(rule.refusal()));
+                    }
+                    return Stream.of(
+                                    judgeShape(rule, TopicRule.PARTITIONS, replicas.size()),
+                                    judgeShape(rule, TopicRule.REPLICATION_FACTOR, factor),
+                                    rule.settings().stream()
+                                            .flatMap(allowed -> judgeSetting(allowed, settings, layers)))
+                            .flatMap(violations -> violations);
+                });
     }
 
-    public void checkPartitions(String topic, int partitions) {
-        check(topic, rule -> judgeShape(rule, TopicRule.PARTITIONS, partitions));
+    /** @param partitions the new number; each added one has as many replicas as the first */
+    public Approval checkPartitions(TopicInfo topic, int partitions) {
+        long more = partitions - topic.partitions();
+        return check(
+                topic.name(),
+                layers -> TopicUse.of(more, more * topic.targets().get(0).size(), topic.configs(), layers),
+                (rule, layers) -> judgeShape(rule, TopicRule.PARTITIONS, partitions));
     }
 
-    public void checkReplicationFactor(String topic, int factor) {
-        check(topic, rule -> judgeShape(rule, TopicRule.REPLICATION_FACTOR, factor));
+    public Approval checkReplicationFactor(TopicInfo topic, int partition, int factor) {
+        int more = factor - topic.targets().get(partition).size();
+        return check(
+                topic.name(),
+                layers -> TopicUse.of(0, more, topic.configs(), layers),
+                (rule, layers) -> judgeShape(rule, TopicRule.REPLICATION_FACTOR, factor));
     }
 
-    public void checkSettings(
-            String topic, Map<String, String> before, Map<String, String> after, ConfigLayers layers) {
-        check(topic, rule -> rule.settings().stream()
-                .filter(allowed -> !allowed.isSame(
-                        effective(allowed.name(), before, layers), effective(allowed.name(), after, layers)))
-                .flatMap(allowed -> judgeSetting(allowed, after, layers)));
+    public Approval checkSettings(TopicInfo topic, Map<String, String> after) {
+        Map<String, String> before = topic.configs();
+        return check(
+                topic.name(),
+                layers -> TopicUse.of(topic, after, layers).minus(TopicUse.of(topic, before, layers)),
+                (rule, layers) -> rule.settings().stream()
+                        .filter(allowed -> !allowed.isSame(
+                                effective(allowed.name(), before, layers), effective(allowed.name(), after, layers)))
+                        .flatMap(allowed -> judgeSetting(allowed, after, layers)));
     }
 
     /** Checks the table that a new or changed topic claims. */
     public void checkTable(String topic, Map<String, String> before, Map<String, String> after, ConfigLayers layers) {
         TableClaims.newClaim(topic, before, after, layers)
-                .ifPresent(table -> check(topic, rule -> Stream.ofNullable(rule.table())
+                .ifPresent(table -> check(topic, defaults -> TopicUse.NONE, (rule, defaults) -> Stream.ofNullable(rule.table())
                         .filter(allowed -> !allowed.regex().matches(table))
                         .map(allowed -> "its Iceberg table must match '%s', not %s; set iceberg.table"
                                 .formatted(allowed.match(), table))));
     }
 
-    private void check(String topic, Function<TopicRule, Stream<String>> judge) {
-        if (TopicNames.isInternal(topic) || topic.equals(TopicNames.SCHEMAS)) {
-            return;
+    private Approval check(
+            String topic,
+            Function<ConfigLayers, TopicUse> growth,
+            BiFunction<TopicRule, ConfigLayers, Stream<String>> judge) {
+        RuleTotals.Account account =
+                totals == null ? null : totals.accountOf(topic).orElse(null);
+        if (totals == null || account == null) {
+            return () -> {};
         }
-        rules.stream().filter(rule -> rule.regex().matches(topic)).findFirst().ifPresent(rule -> {
-            List<String> violations = judge.apply(rule).toList();
-            if (!violations.isEmpty()) {
-                throw new Refusal(
-                        ErrorCode.POLICY_VIOLATION,
-                        "Topic '%s' breaks the topic rule for '%s': %s"
-                                .formatted(topic, rule.match(), String.join("; ", violations)));
-            }
-        });
+        TopicRule rule = account.rule;
+        List<String> violations =
+                new ArrayList<>(judge.apply(rule, totals.layers()).toList());
+        TopicUse added = growth.apply(totals.layers());
+        if (rule.hasTotals()) {
+            TopicUse used = totals.use(account).plus(accepted.getOrDefault(account, TopicUse.NONE));
+            TotalsCheck.violations(rule, used, added).forEach(violations::add);
+        }
+        if (!violations.isEmpty()) {
+            throw breach(topic, rule, violations);
+        }
+        return () -> accepted.merge(account, added, TopicUse::plus);
+    }
+
+    private static Refusal breach(String topic, TopicRule rule, List<String> violations) {
+        return new Refusal(
+                ErrorCode.POLICY_VIOLATION,
+                "Topic '%s' breaks the topic rule for '%s': %s"
+                        .formatted(topic, rule.match(), String.join("; ", violations)));
     }
 
     private static Stream<String> judgeShape(TopicRule rule, String name, int count) {

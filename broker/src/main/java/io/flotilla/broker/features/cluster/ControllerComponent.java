@@ -40,6 +40,7 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AssignmentReachedRequest;
+import io.flotilla.wire.message.DescribeTopicRulesRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
 import io.flotilla.wire.message.MetadataBegunRequest;
 import io.flotilla.wire.message.MetadataBegunResponse;
@@ -76,6 +77,7 @@ public final class ControllerComponent implements Component {
     private ClusterController newController(int term, Timers timers) {
         ClusterController controller = new ClusterController(
                 term,
+                timers,
                 parts.config(),
                 parts.internalTopics(),
                 parts.fitness(),
@@ -84,7 +86,7 @@ public final class ControllerComponent implements Component {
                 parts.directories().ignoreCase());
         ReplicaView replica = parts.metadataReplica();
         if (replica != null && isFirstAfterRecovery(replica.offsets(), term)) {
-            controller.pauseCleanupWhenLoaded(timers);
+            controller.pauseCleanupWhenLoaded();
         }
         return controller;
     }
@@ -153,6 +155,10 @@ public final class ControllerComponent implements Component {
                         ListPartitionReassignmentsRequest.class,
                         Access.cluster(Operation.DESCRIBE),
                         (context, request) -> leader.run(controller -> controller.listReassignments(request))),
+                Handler.of(
+                        DescribeTopicRulesRequest.class,
+                        Access.cluster(Operation.DESCRIBE),
+                        (context, request) -> leader.run(ClusterController::describeTopicRules)),
                 Handler.of(
                         AssignmentReachedRequest.class,
                         Access.cluster(Operation.CLUSTER_ACTION),

@@ -77,6 +77,7 @@ public final class AdminFixture {
                 "metadata",
                 (term, timers, maxBatchBytes) -> new ClusterController(
                         term,
+                        timers,
                         config,
                         List.of(GroupCoordinators.topic(config)),
                         liveness,

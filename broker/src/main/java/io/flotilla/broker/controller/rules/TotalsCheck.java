@@ -1,0 +1,57 @@
+package io.flotilla.broker.controller.rules;
+
+import io.flotilla.broker.config.topicrules.TopicRule;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Judges a change against a rule's totals. Only growth can break one, so topics that are over a total can still shrink. */
+@NullMarked
+final class TotalsCheck {
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+
+    private TotalsCheck() {}
+
+    /** Returns what a change breaks, given what the rule's topics use before it. */
+    static Stream<String> violations(TopicRule rule, TopicUse used, TopicUse added) {
+        return Stream.concat(partitions(rule, used, added), size(rule, used, added));
+    }
+
+    private static Stream<String> partitions(TopicRule rule, TopicUse used, TopicUse added) {
+        Long max = rule.totalPartitions();
+        if (max == null || added.partitions() <= 0 || used.partitions() + added.partitions() <= max) {
+            return Stream.empty();
+        }
+        return Stream.of(("%s is %d, the rule's topics have %d, and this adds %d."
+                        + " Use fewer partitions, delete a topic, or ask an administrator to raise the total")
+                .formatted(TopicRule.TOTAL_PARTITIONS, max, used.partitions(), added.partitions()));
+    }
+
+    private static Stream<String> size(TopicRule rule, TopicUse used, TopicUse added) {
+        Long max = rule.totalSize();
+        // Any limit is smaller than none.
+        if (max == null || added.unlimitedReplicas() < 0) {
+            return Stream.empty();
+        }
+        String use = "%s is %s, the settings of the rule's topics allow %s"
+                .formatted(TopicRule.TOTAL_SIZE, format(max), format(used.cappedBytes()));
+        if (added.unlimitedReplicas() > 0) {
+            return Stream.of(use + ", and this topic would grow without a limit."
+                    + " Set retention.bytes with cleanup.policy=delete; in Kafka Streams, set topic.retention.bytes");
+        }
+        if (added.bytes().signum() <= 0 || used.plus(added).bytes().compareTo(BigInteger.valueOf(max)) <= 0) {
+            return Stream.empty();
+        }
+        return Stream.of(use + ", and this adds " + format(added.cappedBytes())
+                + " (each replica of each partition counts retention.bytes, plus the bytes of a hold)."
+                + " Lower these, delete a topic, or ask an administrator to raise the total");
+    }
+
+    private static String format(long bytes) {
+        int unit = bytes < 1024 ? 0 : (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
+        return String.format(
+                Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit));
+    }
+}
