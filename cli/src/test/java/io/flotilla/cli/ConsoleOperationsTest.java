@@ -78,6 +78,7 @@ class ConsoleOperationsTest {
         Visitor alice = loggedIn("user=alice&password=wonder");
         assertThat(alice.get("/topics").body()).doesNotContain("href=\"/clients\"");
         assertThat(alice.get("/clients").statusCode()).isEqualTo(403);
+        assertThat(alice.get("/topic-rules").statusCode()).isEqualTo(403);
         assertThat(alice.get("/client?user=admin&id=flotilla-console&address=127.0.0.1")
                         .statusCode())
                 .isEqualTo(403);

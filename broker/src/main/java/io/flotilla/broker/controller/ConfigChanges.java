@@ -170,9 +170,9 @@ final class ConfigChanges {
             NewSettings added = new NewSettings(resource, before, after);
             added.requireReadable(state.features);
             if (resource.type() == ConfigResource.TOPIC) {
-TopicPolicy.Approval approval = policy.checkSettings(state.topicsByName.get(resource.name()), after);
+                TopicPolicy.Approval approval = policy.checkSettings(state.topicsByName.get(resource.name()), after);
                 tables.take(resource.name(), before, after);
-approval.accept();
+                approval.accept();
             }
             if (!validateOnly) {
                 added.warnOfIgnored();
@@ -197,7 +197,7 @@ approval.accept();
         validation.requireRegistry(before, after);
         IcebergRules.authorize(sender, name, before, after);
         IcebergRules.requireSupport(state, name, before, after);
-policy.checkTable(name, before, after, layers);
+        policy.checkTable(name, before, after, layers);
     }
 
     private void checkSchemasTopic(String name, SortedMap<String, String> before, SortedMap<String, String> after) {

@@ -86,7 +86,7 @@ final class TopicRulesSection {
         fields.putAll(limits(rule.shape(), units));
         if (rule.table() != null) {
             fields.put(TopicRule.TABLE, rule.table().match());
-}
+        }
         if (rule.totalPartitions() != null) {
             fields.put(TopicRule.TOTAL_PARTITIONS, rule.totalPartitions());
         }

@@ -69,6 +69,7 @@ final class PausedBrokerTest {
             "/",
             "/topics",
             "/topics/orders",
+            "/topic-rules",
             "/groups",
             "/group?id=billing",
             "/group?id=workers",
@@ -101,6 +102,7 @@ final class PausedBrokerTest {
         }
         cluster.awaitReady();
         cli.out("topic create orders -p 6");
+        cli.out("cluster config set topic.rules=[{\"match\":\"orders\",\"total-size\":1000000000}]");
         cli.out("group seek billing --create consumer --topic orders --to-start");
         cli.out("group seek workers --create share --topic orders --to-start");
         assertThat(warnings("group describe workers")).isEmpty();

@@ -67,7 +67,7 @@ final class FixtureTest {
                 mirrors.assertWhole();
             }
             if (hasFormat6) {
-                assertFormat6Served(clients, cluster.data(1));
+                assertFormat6Served(formatVersion, clients, cluster.data(1));
             }
             assertThat(clients.formatVersion(1)).isEqualTo(Feature.FORMAT.highest());
             assertThat(clients.produce(new TopicPartition("codec-lz4", 0), "new")
@@ -114,8 +114,8 @@ final class FixtureTest {
         MirrorFixture.assertHoldStored(data);
     }
 
-    private static void assertFormat6Served(Clients clients, Path data) throws Exception {
-        new SettingsFixture(clients).assertFormat6();
+    private static void assertFormat6Served(int formatVersion, Clients clients, Path data) throws Exception {
+        new SettingsFixture(clients).assertSinceFormat6(formatVersion);
         new MirrorFixture(clients).assertHeld();
         new GroupFixture(clients).assertWhole();
         new UndoFixture(new Cli(clients)).assertWhole();

@@ -2,14 +2,17 @@ package io.flotilla.itests.upgrades;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.metadata.Feature;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -21,7 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * What the metadata holds from format version 5 on: a queue's backoff and delay, an Iceberg topic, and an ACL for a group of users. Version 6
- * adds settings of the cluster and of topics. Change nothing here that an old fixture would contradict.
+ * adds settings of the cluster and of topics, and version 7 keys of topic rules. Change nothing here that an old fixture would contradict.
  */
 record SettingsFixture(Clients clients) {
     static final int SINCE_FORMAT = 5;
@@ -44,6 +47,8 @@ record SettingsFixture(Clients clients) {
             "remote.storage.delete.delay.ms",
                     Long.toString(Duration.ofDays(36_500).toMillis()),
             "topic.rules", "[{\"match\":\"forbidden\",\"refuse\":\"reserved\"}]");
+    private static final String FORMAT_7_RULES = "[{\"match\":\"forbidden\",\"refuse\":\"reserved\"},"
+            + "{\"match\":\"bounded\",\"total-partitions\":2,\"total-size\":\"1024\",\"iceberg-table\":\"lake.*\"}]";
     private static final ConfigResource HELD_TOPIC =
             new ConfigResource(ConfigResource.Type.TOPIC, FeatureFixture.TOPIC_PREFIX + "held");
     private static final String IMPLICIT = "retention.hold.bytes";
@@ -83,7 +88,8 @@ record SettingsFixture(Clients clients) {
         try (KafkaClient client = KafkaClient.connect(clients.bootstrap(), Await.SOON.toMillis())) {
             client.call(new AlterConfigsRequest(List.of(topic), false), AlterConfigsResponse.class);
         }
-        Await.untilAsserted(this::assertFormat6);
+        cli.out("cluster config set topic.rules=" + FORMAT_7_RULES);
+        Await.untilAsserted(() -> assertSinceFormat6(Feature.FORMAT.highest()));
     }
 
     private static String options(Map<String, String> settings) {
@@ -101,9 +107,15 @@ record SettingsFixture(Clients clients) {
         }
     }
 
-    void assertFormat6() throws Exception {
+    void assertSinceFormat6(int formatVersion) throws Exception {
+        Map<String, String> clusterSettings = new HashMap<>(CLUSTER_SETTINGS);
+        if (FormatGate.TOPIC_RULE_EXTENSIONS.isOpenAt(formatVersion)) {
+            clusterSettings.put("topic.rules", FORMAT_7_RULES);
+            assertThat(new Cli(clients).failure("topic create bounded -p 3 -c retention.bytes=1024"))
+                    .contains("total-partitions is 2", "total-size is 1.0 KiB");
+        }
         try (Admin admin = clients.admin()) {
-            assertSettings(admin, new ConfigResource(ConfigResource.Type.BROKER, ""), CLUSTER_SETTINGS);
+            assertSettings(admin, new ConfigResource(ConfigResource.Type.BROKER, ""), clusterSettings);
             assertThat(assertSettings(admin, HELD_TOPIC, FORMAT_6_SETTINGS)
                             .get(IMPLICIT)
                             .isDefault())

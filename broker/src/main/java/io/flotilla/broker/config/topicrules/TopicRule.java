@@ -101,7 +101,8 @@ public record TopicRule(
         return new TopicRule(
                 match,
                 within(MATCH, () -> ClientRegex.compile(match)),
-                refusal, table,
+                refusal,
+                table,
                 shape,
                 settings,
                 total(fields, TOTAL_PARTITIONS),
