@@ -67,7 +67,7 @@ public final class TopicPolicy {
         }
     }
 
-    /** @param replicas for each partition */
+    /** Checks a new topic, given the replicas of each partition. */
     public Approval checkNew(String topic, List<List<Integer>> replicas, Map<String, String> settings) {
         int factor = replicas.get(0).size();
         return check(
@@ -86,9 +86,9 @@ public final class TopicPolicy {
                 });
     }
 
-    /** @param partitions the new number; each added one has as many replicas as the first */
+    /** Checks a topic's new number of partitions. Each added one has as many replicas as the first. */
     public Approval checkPartitions(TopicInfo topic, int partitions) {
-        long more = partitions - topic.partitions();
+        long more = (long) partitions - topic.partitions();
         return check(
                 topic.name(),
                 layers -> TopicUse.of(more, more * topic.targets().get(0).size(), topic.configs(), layers),
