@@ -257,6 +257,14 @@ groups:
           summary: The schema registry is nearly full
           description: "At its limit, it refuses everyone's new schemas. flotilla cluster health names the limit and the largest subject."
 
+      - alert: FlotillaMirrorReturnBehind
+        expr: max by (job, link) (max_over_time(flotilla_mirror_return_behind[1m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Kafka falls behind during a trial, or the way back is blocked
+          description: "flotilla mirror status says why. Restart flotilla mirror return --follow, or stay here with flotilla mirror end-trial."
+
       - alert: FlotillaTableDelayed
         expr: max by (job, topic) (flotilla_iceberg_delayed) > 0
         for: 5m

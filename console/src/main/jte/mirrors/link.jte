@@ -17,6 +17,9 @@
     </span>
   </header>
   @if(link.problem() != null)<p class="notice warn">@template.ui.prose(text = Formats.sentence(link.problem()))</p>@endif
+  @if(link.followed())
+    <p class="notice ${link.returnProblem().isPresent() ? "warn" : "info"}">@template.ui.prose(text = Formats.sentence(link.trial().orElseThrow()))</p>
+  @endif
   @for(MirrorLink.Trouble trouble : troubles.stream().limit(MirrorsPage.MAX_LISTED).toList())
     <p class="notice ${MirrorsPage.tone(trouble.state())}">
       @template.ui.partitions(visit = visit, partitions = trouble.partitions())

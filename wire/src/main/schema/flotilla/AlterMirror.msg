@@ -3,7 +3,7 @@
 api 32080 AlterMirror versions 0 flexible 0+ forCommands onController
 request
   link            string
-  action          int8             # 0 create, 1 update, 2 pause, 3 resume, 4 delete, 5 promote, 6 cancel a promotion, 7 fail over, 8 hold a promotion
+  action          int8             # 0 create, 1 update, 2 pause, 3 resume, 4 delete, 5 promote, 6 cancel a promotion, 7 fail over, 8 hold a promotion, 9 end a trial
   topics          string? = null   # create, update: what to mirror; 5 to 8: which mirrors. Null: unchanged, or all
   groups          string? = null   # create, update. Null: none, or unchanged. Empty: none
   acls            int8 = -1        # create, update: 1 copies ACLs, 0 does not. -1: 0, or unchanged

@@ -7,7 +7,9 @@ data ClusterMirrorLinkRecord versions 0 flexible 0+
   acls            bool
   bytesPerSecond  int64        # for each broker; -1 for no limit
   paused          bool
-  retiredTopics   []string     # promoted topics that were deleted here; the link does not copy them again
+  retiredTopics   []string     # the link never copies these: deleted promoted topics, and topics that a return took to the source
+  followed        bool tag 0   # a trial is on: `mirror return --follow` must keep the source current. Since format version 7
+  returnProblem   string? = null tag 1   # why it does not, for the next metadata leader. Since format version 7
 
 # Deletes a link. Its mirror topics keep their records and their stage. Since format version 4.
 data ClusterMirrorLinkRemovalRecord versions 0 flexible 0+

@@ -45,7 +45,8 @@ response
         promotedAt    int64 = -1       # the end of the copy, before the abort markers of the promotion
         promotedEpoch int32 = -1       # the source's leader epoch of the offset before that
     hazards           []Hazard tag 0   # from the coordinating broker: what can give an application a wrong result
-      kind            string           # split_group, late_records, late_commits, missing_topics, missing_state or missing_settings
+      kind            string           # split_group, late_records, late_commits, return_behind, missing_topics, missing_state or missing_settings
       name            string           # of the group or topic, or * for several
       message         string           # names it too, and says what to do
       topics          []string         # of split_group and missing_state: the mirrors whose promotion it fails
+    followed          bool tag 1       # a trial is on; without the hazard return_behind, the source is up to date

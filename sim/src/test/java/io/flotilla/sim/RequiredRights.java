@@ -85,6 +85,7 @@ import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RemoveRaftVoterRequest;
+import io.flotilla.wire.message.ReportReturnRequest;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreSchemasRequest;
@@ -774,6 +775,10 @@ final class RequiredRights {
                 row(
                         "DescribeMirrors",
                         (topic, version) -> DescribeMirrorsRequest.builder().build(),
+                        cluster(DESCRIBE)),
+                row(
+                        "ReportReturn",
+                        (topic, version) -> ReportReturnRequest.builder().build(),
                         cluster(DESCRIBE)),
                 row(
                         "DigestMirror",

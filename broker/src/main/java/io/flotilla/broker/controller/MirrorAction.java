@@ -17,7 +17,9 @@ public enum MirrorAction {
     CANCEL(6),
     FAILOVER(7),
     /** Starts a promotion, but opens no topic before {@link #PROMOTE}. */
-    HOLD_PROMOTION(8);
+    HOLD_PROMOTION(8),
+    /** The applications stay here, so the source may fall behind. */
+    END_TRIAL(9);
 
     private final byte code;
 

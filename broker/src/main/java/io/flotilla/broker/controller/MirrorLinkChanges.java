@@ -76,6 +76,7 @@ public final class MirrorLinkChanges {
                 yield names(unpromoted(name));
             }
             case DELETE -> delete(name);
+            case END_TRIAL -> endTrial(existing(name));
             case PROMOTE, HOLD_PROMOTION ->
                 promote(
                         existing(name),
@@ -118,7 +119,8 @@ public final class MirrorLinkChanges {
                             + "bootstrap.servers leads to this cluster, or to one with the same cluster.id; name another cluster");
         }
         MirrorLink link = updated(
-                new MirrorLink(name, sourceClusterId, ".*", null, false, MirrorLink.UNLIMITED, false, TreePSet.empty()),
+                new MirrorLink(
+                        name, sourceClusterId, ".*", null, false, MirrorLink.UNLIMITED, false, TreePSet.empty(), null),
                 request);
         MirrorLink known = state.mirrors.link(name);
         if (known != null) {
@@ -130,7 +132,8 @@ public final class MirrorLinkChanges {
                     link.acls(),
                     link.bytesPerSecond(),
                     known.paused(),
-                    known.retiredTopics());
+                    known.retiredTopics(),
+                    known.trial());
             if (!repeated.equals(known)) {
                 throw new Refusal(
                         ErrorCode.DUPLICATE_RESOURCE,
@@ -166,7 +169,8 @@ public final class MirrorLinkChanges {
                 request.acls() < 0 ? link.acls() : request.acls() == 1,
                 request.bytesPerSecond() == 0 ? link.bytesPerSecond() : request.bytesPerSecond(),
                 link.paused(),
-                link.retiredTopics());
+                link.retiredTopics(),
+                link.trial());
     }
 
     private void put(MirrorLink link) {
@@ -201,6 +205,14 @@ public final class MirrorLinkChanges {
                     "The unpromoted mirrors stay read-only; fail them over, delete them, or create the link again");
         }
         return names(left);
+    }
+
+    private List<String> endTrial(MirrorLink link) {
+        if (link.trial() == null) {
+            warnings.add("Link " + link.name() + " had no trial; `mirror return --follow` starts one");
+        }
+        put(link.withTrial(null));
+        return List.of();
     }
 
     private List<String> promote(MirrorLink link, List<MirrorTopic> topics, boolean allowSplitGroups, boolean hold) {

@@ -41,6 +41,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -186,6 +187,17 @@ public final class MirrorUpdates {
                         .map(mirror -> RecordType.encode(mirror.toRecord()))
                         .toList(),
                 moved);
+    }
+
+    /** Changes a link, if it exists, and answers with the result. Writes nothing if the link stays the same. */
+    public Outcome<Optional<MirrorLink>> change(String name, UnaryOperator<MirrorLink> change) {
+        MirrorLink link = state.mirrors.link(name);
+        Optional<MirrorLink> changed = Optional.ofNullable(link).map(change);
+        return new Outcome<>(
+                changed.filter(next -> !next.equals(link)).stream()
+                        .map(next -> RecordType.encode(next.toRecord()))
+                        .toList(),
+                changed);
     }
 
     /** Adds the source's ACLs, and removes those that this link copied and the source no longer has. Answers what it leaves out. */

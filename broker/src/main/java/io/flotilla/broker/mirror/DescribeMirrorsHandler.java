@@ -95,6 +95,7 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
                 .acls(link.acls())
                 .bytesPerSecond(link.bytesPerSecond())
                 .paused(link.paused())
+                .followed(link.trial() != null)
                 .build();
     }
 

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What the broker that follows a link's topics, groups and ACLs knows of it. Any thread. */
 public interface LinkReports {
+    /** The kind of hazard that says why the source is not up to date during a trial. */
+    String RETURN_BEHIND = "return_behind";
+
     /** Returns null unless this broker coordinates the link. */
     @Nullable
     Report report(String link);

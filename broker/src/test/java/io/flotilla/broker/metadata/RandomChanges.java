@@ -138,7 +138,9 @@ final class RandomChanges {
                         random.nextBoolean(),
                         random.nextInt(1000),
                         random.nextBoolean(),
-                        random.nextBoolean() ? List.of() : List.of("retired"));
+                        random.nextBoolean() ? List.of() : List.of("retired"),
+                        true,
+                        random.nextBoolean() ? null : "behind");
     }
 
     private Message aclChange() {

@@ -90,6 +90,14 @@ public final class MirrorCommand implements Runnable {
     }
 
     @Command(
+            name = "end-trial",
+            description = "Stay here: stop the warnings that Kafka falls behind after `return --follow`.")
+    void endTrial(@Mixin BootstrapOption cluster, @Parameters(paramLabel = "NAME", description = LINK) String name) {
+        alter(cluster, name, Action.END_TRIAL);
+        out().println("Ended the trial of link " + name + ". Stop `mirror return --follow` if it still runs.");
+    }
+
+    @Command(
             name = "delete",
             description = "Delete a link, but no topic or record. Mirrors that are not promoted still refuse writes.")
     void delete(@Mixin BootstrapOption cluster, @Parameters(paramLabel = "NAME", description = LINK) String name) {

@@ -57,6 +57,7 @@ record StatusFormat(PrintWriter out, long nowMs) {
         } else {
             (partitions ? partitions(link) : topics(link)).print(out, false);
         }
+        link.trial().ifPresent(trial -> line((link.returnProblem().isPresent() ? "Warning: " : "Trial: ") + trial));
         limited(problems(link).stream().map(problem -> "Problem: " + problem).toList());
         limited(link.topics().stream()
                 .filter(topic -> topic.skippedOffsets() > 0)

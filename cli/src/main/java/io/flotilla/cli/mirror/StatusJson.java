@@ -43,6 +43,8 @@ final class StatusJson {
                 link.lastSyncMs(),
                 "copiedGroups",
                 link.coordinated() ? link.copiedGroups() : null,
+                "followed",
+                link.followed(),
                 "notices",
                 notices,
                 "hazards",

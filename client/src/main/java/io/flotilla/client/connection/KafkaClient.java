@@ -210,7 +210,8 @@ public final class KafkaClient implements AutoCloseable {
                 if (!e.retriable() || over && (unknownTopic || !patience.test(e))) {
                     throw e;
                 }
-                if (any.isOpen()
+                if (any != null
+                        && any.isOpen()
                         && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checked) > MinorityExit.INTERVAL_MS) {
                     any = MinorityExit.leave(any, profile);
                     checked = System.nanoTime();

@@ -28,6 +28,8 @@ final class MirrorChecks {
                         .map(problem -> new Finding(Kind.MIRROR_LINK_FAILING, name + " is failing: " + problem));
         return Stream.of(
                         own,
+                        link.returnProblem().stream()
+                                .map(problem -> new Finding(Kind.MIRROR_RETURN_BEHIND, name + ": " + problem)),
                         hazards(
                                 link,
                                 "late_records",

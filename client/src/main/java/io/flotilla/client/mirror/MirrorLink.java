@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param deleted a deleted link is still reported while it has mirror topics
  * @param bytesPerSecond each broker's limit; null if there is none
+ * @param followed whether a trial is on, in which {@code mirror return --follow} must keep the source up to date
  * @param coordinated whether the broker that follows the source's topics, groups and ACLs has reported the next five components
  * @param problem why that broker cannot follow them, and what to do
  * @param lastSyncMs when it last did, in milliseconds since 1970
@@ -34,6 +36,7 @@ public record MirrorLink(
         @Nullable Long bytesPerSecond,
         boolean paused,
         boolean deleted,
+        boolean followed,
         boolean coordinated,
         @Nullable String problem,
         @Nullable Long lastSyncMs,
@@ -41,6 +44,7 @@ public record MirrorLink(
         List<Notice> notices,
         List<Hazard> hazards,
         List<MirrorTopic> topics) {
+    private static final String RETURN_BEHIND = "return_behind";
     private static final String NO_LEADER = "no leader has reported; `flotilla partition explain TOPIC-N` says why";
 
     /** Partitions that are in the same trouble. */
@@ -91,10 +95,32 @@ public record MirrorLink(
         return notices.stream().filter(notice -> !isWait(notice)).toList();
     }
 
-    /** Returns the messages of the hazards, without late records, which are among the {@link #omissions}. */
+    /** Returns why the source is not up to date during a trial. */
+    public Optional<String> returnProblem() {
+        return hazards.stream()
+                .filter(hazard -> hazard.kind().equals(RETURN_BEHIND))
+                .map(Hazard::message)
+                .findFirst();
+    }
+
+    /** Returns a sentence about the way back; empty without a trial. */
+    public Optional<String> trial() {
+        if (!followed) {
+            return Optional.empty();
+        }
+        return returnProblem()
+                .map(why -> why + ". If you stay here, run `flotilla mirror end-trial " + name + "`")
+                .or(() -> Optional.of(
+                        coordinated
+                                ? "`mirror return --follow` keeps Kafka up to date"
+                                : "the metadata leader has not said whether Kafka is up to date"));
+    }
+
+    /** Returns the messages of the hazards, without those that {@link #omissions} and {@link #trial} tell. */
     public List<String> warnings() {
         return hazards.stream()
-                .filter(hazard -> !hazard.kind().equals("late_records"))
+                .filter(hazard ->
+                        !hazard.kind().equals("late_records") && !hazard.kind().equals(RETURN_BEHIND))
                 .map(Hazard::message)
                 .toList();
     }
@@ -141,6 +167,7 @@ public record MirrorLink(
                 bytesPerSecond,
                 paused,
                 deleted,
+                followed,
                 coordinated,
                 problem,
                 lastSyncMs,

@@ -55,6 +55,7 @@ public final class MirrorReports {
                 best.bytesPerSecond() > 0 ? best.bytesPerSecond() : null,
                 best.paused(),
                 best.deleted(),
+                best.followed(),
                 best.coordinating(),
                 best.problem(),
                 MirrorPartition.known(best.lastSyncMs()),

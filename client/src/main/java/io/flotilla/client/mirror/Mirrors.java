@@ -6,6 +6,7 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.ApiVersionsRequest;
@@ -43,7 +44,9 @@ public final class Mirrors {
         CANCEL_PROMOTION(6, "cancelling the promotion of"),
         FAIL_OVER(7, "failing over the topics of"),
         /** Starts a promotion, but opens no topic before {@link #PROMOTE}. */
-        HOLD_PROMOTION(8, "holding the promotion of");
+        HOLD_PROMOTION(8, "holding the promotion of"),
+        /** Stops the warnings about the way back to Kafka. */
+        END_TRIAL(9, "ending the trial of");
 
         private final byte code;
         private final String doing;
@@ -77,6 +80,9 @@ public final class Mirrors {
     /** Changes a link, or with {@code dryRun} only checks the change. The response names the topics concerned. */
     public AlterMirrorResponse alter(String link, Action action, Selection selection, boolean dryRun) {
         requireSupport();
+        if (action == Action.END_TRIAL && !client.retrying(() -> client.offersVersion(ApiKey.REPORT_RETURN, 0))) {
+            throw ClientException.fatal("the brokers are Flotilla 0.5.0 or older, and watch no trial");
+        }
         AlterMirrorRequest request = new AlterMirrorRequest(
                 link,
                 action.code,

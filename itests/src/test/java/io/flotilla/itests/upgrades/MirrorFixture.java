@@ -191,7 +191,8 @@ final class MirrorFixture {
             }
         }
         for (Message record : List.of(
-                new ClusterMirrorLinkRecord("old", sourceClusterId, TOPICS, GROUP, true, RATE, false, List.of(RETIRED)),
+                new ClusterMirrorLinkRecord(
+                        "old", sourceClusterId, TOPICS, GROUP, true, RATE, false, List.of(RETIRED), false, null),
                 new ClusterAclRecord(
                         false,
                         ResourceType.TOPIC.code(),

@@ -30,7 +30,7 @@ public final class MirrorComponent implements Component {
     }
 
     public SeriesSource series() {
-        return new MirrorSeries(copiers, parts.metadata());
+        return new MirrorSeries(copiers, links, parts.metadata());
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.flotilla.broker.mirror.LinkReports;
 import io.flotilla.broker.mirror.link.AlterMirrorHandler;
 import io.flotilla.broker.mirror.link.LinkServices;
 import io.flotilla.broker.mirror.link.Links;
+import io.flotilla.broker.mirror.link.ReportReturnHandler;
 import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.broker.request.Handler;
 import java.util.List;
@@ -42,7 +43,10 @@ public final class MirrorLinkComponent implements Component {
 
     @Override
     public List<Handler<?, ?>> handlers() {
-        return List.of(new AlterMirrorHandler(services, links), new CopyGroupOffsetsHandler(services.groups()));
+        return List.of(
+                new AlterMirrorHandler(services, links),
+                new ReportReturnHandler(services, links),
+                new CopyGroupOffsetsHandler(services.groups()));
     }
 
     @Override

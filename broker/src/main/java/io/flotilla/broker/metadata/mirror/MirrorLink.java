@@ -12,7 +12,9 @@ import org.pcollections.TreePSet;
  * @param topics a regular expression for whole names
  * @param groups likewise; null copies no group offsets
  * @param bytesPerSecond for each broker, or {@link #UNLIMITED}
- * @param retiredTopics promoted topics that were deleted here, and that the link does not copy again
+ * @param retiredTopics names that the link never copies: promoted topics that were deleted here, and topics of this cluster that
+ *     {@code mirror return} took to the source
+ * @param trial null unless {@code mirror return --follow} has started, and the trial has not ended since
  */
 @NullMarked
 public record MirrorLink(
@@ -23,8 +25,16 @@ public record MirrorLink(
         boolean acls,
         long bytesPerSecond,
         boolean paused,
-        TreePSet<String> retiredTopics) {
+        TreePSet<String> retiredTopics,
+        @Nullable Trial trial) {
     public static final long UNLIMITED = -1;
+
+    /**
+     * The time in which the operator counts on the way back to the source.
+     *
+     * @param problem why the source was not up to date when the metadata leader last stored this
+     */
+    public record Trial(@Nullable String problem) {}
 
     public static MirrorLink of(ClusterMirrorLinkRecord record) {
         return new MirrorLink(
@@ -35,20 +45,34 @@ public record MirrorLink(
                 record.acls(),
                 record.bytesPerSecond(),
                 record.paused(),
-                TreePSet.from(record.retiredTopics()));
+                TreePSet.from(record.retiredTopics()),
+                record.followed() ? new Trial(record.returnProblem()) : null);
     }
 
     public ClusterMirrorLinkRecord toRecord() {
         return new ClusterMirrorLinkRecord(
-                name, sourceClusterId, topics, groups, acls, bytesPerSecond, paused, List.copyOf(retiredTopics));
+                name,
+                sourceClusterId,
+                topics,
+                groups,
+                acls,
+                bytesPerSecond,
+                paused,
+                List.copyOf(retiredTopics),
+                trial != null,
+                trial == null ? null : trial.problem());
     }
 
     public MirrorLink withPaused(boolean now) {
-        return new MirrorLink(name, sourceClusterId, topics, groups, acls, bytesPerSecond, now, retiredTopics);
+        return new MirrorLink(name, sourceClusterId, topics, groups, acls, bytesPerSecond, now, retiredTopics, trial);
     }
 
-    MirrorLink withRetired(String topic) {
+    public MirrorLink withTrial(@Nullable Trial now) {
+        return new MirrorLink(name, sourceClusterId, topics, groups, acls, bytesPerSecond, paused, retiredTopics, now);
+    }
+
+    public MirrorLink withRetired(String topic) {
         return new MirrorLink(
-                name, sourceClusterId, topics, groups, acls, bytesPerSecond, paused, retiredTopics.plus(topic));
+                name, sourceClusterId, topics, groups, acls, bytesPerSecond, paused, retiredTopics.plus(topic), trial);
     }
 }

@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metrics.Family;
 import io.flotilla.broker.metrics.Samples;
 import io.flotilla.broker.metrics.SeriesSource;
+import io.flotilla.broker.mirror.LinkReports;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Partition;
 import java.util.ArrayList;
@@ -31,19 +32,32 @@ public final class MirrorSeries implements SeriesSource {
             Family.gauge("flotilla_mirror_topic_lag_records", "Offsets that the topic's copy lacks", "link", "topic");
     private static final Family TOPIC_LAG_SECONDS = Family.gauge(
             "flotilla_mirror_topic_lag_seconds", "About the age of the topic's oldest missing record", "link", "topic");
+    private static final Family RETURN_BEHIND = Family.gauge(
+            "flotilla_mirror_return_behind",
+            "1 if the source falls behind during a trial, or the way back is blocked",
+            "link");
 
     private final Copiers copiers;
+    private final LinkReports reports;
     private final MetadataCache metadata;
     private volatile Map<PartitionId, Partition> led = Map.of();
 
-    public MirrorSeries(Copiers copiers, MetadataCache metadata) {
+    public MirrorSeries(Copiers copiers, LinkReports reports, MetadataCache metadata) {
+        this.reports = reports;
         this.copiers = copiers;
         this.metadata = metadata;
     }
 
     @Override
     public List<Family> families() {
-        return List.of(COPIED_BYTES, PARTITIONS, LAG_RECORDS, LAG_SECONDS, TOPIC_LAG_RECORDS, TOPIC_LAG_SECONDS);
+        return List.of(
+                COPIED_BYTES,
+                PARTITIONS,
+                LAG_RECORDS,
+                LAG_SECONDS,
+                TOPIC_LAG_RECORDS,
+                TOPIC_LAG_SECONDS,
+                RETURN_BEHIND);
     }
 
     @Override
@@ -59,6 +73,7 @@ public final class MirrorSeries implements SeriesSource {
             links.put(name, new TreeMap<>());
         });
         MetadataImage image = metadata.image();
+        image.mirrors().links().keySet().forEach(link -> addReturn(samples, link));
         led.forEach((id, partition) -> {
             MirrorTopic mirror = image.mirrors().topic(id.topicId());
             TopicInfo topic = image.topic(id.topicId());
@@ -80,6 +95,15 @@ public final class MirrorSeries implements SeriesSource {
         });
         links.forEach((link, topics) -> topics.forEach(
                 (topic, partitions) -> addLag(samples, TOPIC_LAG_RECORDS, TOPIC_LAG_SECONDS, partitions, link, topic)));
+    }
+
+    private void addReturn(Samples samples, String link) {
+        LinkReports.Report report = reports.report(link);
+        if (report != null) {
+            boolean behind =
+                    report.hazards().stream().anyMatch(hazard -> hazard.kind().equals(LinkReports.RETURN_BEHIND));
+            samples.add(RETURN_BEHIND, behind ? 1 : 0, link);
+        }
     }
 
     /** Stopped and promoted partitions follow no source, so they have no lag. */

@@ -65,7 +65,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
     public CompletableFuture<AlterMirrorResponse> handle(RequestContext context, AlterMirrorRequest request) {
         MirrorAction action = MirrorAction.of(request.action())
                 .orElseThrow(() -> new ApiException(
-                        ErrorCode.INVALID_REQUEST, "Unknown action " + request.action() + "; it must be 0 to 8"));
+                        ErrorCode.INVALID_REQUEST, "Unknown action " + request.action() + "; it must be 0 to 9"));
         if (!MirrorLinkProperties.NAME.matcher(request.link()).matches()) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "The name of a link has 1 to 64 letters, digits, - and _");

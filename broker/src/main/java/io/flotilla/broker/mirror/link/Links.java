@@ -7,7 +7,6 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.LinkReports;
-import io.flotilla.broker.telemetry.store.Report;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -22,6 +21,7 @@ public final class Links implements LinkReports {
     private final LinkServices services;
     private final BooleanSupplier leading;
     private final Openings openings;
+    private final Trials trials;
     private final PeriodicTask polling;
     private final Map<String, LinkSync> syncs = new ConcurrentSkipListMap<>();
     private boolean started;
@@ -32,6 +32,7 @@ public final class Links implements LinkReports {
         this.services = services;
         this.leading = leading;
         this.openings = new Openings(services);
+        this.trials = new Trials(services);
         this.polling = PeriodicTask.every(
                 services.loop(),
                 Math.min(POLL_MS, services.config().get(MirrorLinkProperties.SYNC_INTERVAL_MS)),
@@ -59,7 +60,12 @@ public final class Links implements LinkReports {
                 last.copiedGroups(),
                 Stream.concat(openings.notices(link).stream(), last.notices().stream())
                         .toList(),
-                last.hazards());
+                Stream.concat(trials.hazard(link).stream(), last.hazards().stream())
+                        .toList());
+    }
+
+    Trials trials() {
+        return trials;
     }
 
     /** See {@link LinkSync#refresh}. On the metadata loop. */
@@ -80,12 +86,14 @@ public final class Links implements LinkReports {
     private void poll() {
         if (!leading.getAsBoolean()) {
             retain(Mirrors.NONE);
+            trials.poll(Mirrors.NONE);
             return;
         }
         MetadataImage image = services.image();
         retain(image.mirrors());
         image.mirrors().links().forEach((name, link) -> syncOf(link).poll(image, link, this::nextRound));
         openings.poll(image);
+        trials.poll(image.mirrors());
     }
 
     /** A term has one leader, and a broker that restarts leads in a later term. */

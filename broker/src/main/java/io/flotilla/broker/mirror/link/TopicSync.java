@@ -30,6 +30,9 @@ final class TopicSync {
     /** So that other commands get their turn on the controller. */
     private static final int TOPICS_AT_A_TIME = 50;
 
+    static final String RETIRED =
+            "it was deleted here after a promotion; to copy it from the source, delete the link and create it again";
+
     private final Round round;
     private final LinkServices services;
     private final MirrorLink link;
@@ -62,6 +65,9 @@ final class TopicSync {
     private CompletableFuture<List<String>> missing(List<String> matching) {
         List<String> unclaimed = matching.stream()
                 .filter(name -> !isOwn(round.image(), link.name(), name))
+                // The source's topic is only a copy of a retired one that lives here.
+                .filter(name ->
+                        !link.retiredTopics().contains(name) || round.image().topic(name) == null)
                 .toList();
         if (unclaimed.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
@@ -70,7 +76,7 @@ final class TopicSync {
             List<String> missing = new ArrayList<>();
             for (String name : unclaimed) {
                 String obstacle = link.retiredTopics().contains(name)
-                        ? "it was promoted and then deleted here; delete the link and create it again to copy the topic once more"
+                        ? RETIRED
                         : obstacle(
                                 round.image(),
                                 name,
