@@ -26,6 +26,7 @@ import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.broker.group.history.RebalanceLog;
 import io.flotilla.broker.group.history.Trigger;
 import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
@@ -37,6 +38,7 @@ import io.flotilla.wire.message.DescribeGroupHistoryResponse;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.OffsetCommitKey;
+import io.flotilla.wire.message.OffsetCommitValue;
 import io.flotilla.wire.message.RebalanceCause;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
@@ -388,6 +390,7 @@ public final class GroupMachine implements CoordinatorMachine {
                 .forEach(group -> ids.replaceClassic(group.id, null));
         groups.values().forEach(this::resume);
         ids.types().forEach(GroupType::loaded);
+        pauses.loaded();
         retention.start();
         account.loaded();
     }
@@ -410,7 +413,12 @@ public final class GroupMachine implements CoordinatorMachine {
         }
         pending.drop(key);
         if (value != null) {
-            putOffset(key, GroupRecords.readOffset(value));
+            OffsetCommitValue stored = GroupRecords.readOffsetValue(value);
+            putOffset(key, GroupRecords.offsetOf(stored));
+            if (stored.replaced() != LiveSeek.NONE) {
+                OffsetTable table = ids.classicGroup(key.group()).offsets;
+                account.add(key.group(), table.markSeek(key.topic(), key.partition(), stored.replaced()));
+            }
             return;
         }
         Group group = groups.get(key.group());

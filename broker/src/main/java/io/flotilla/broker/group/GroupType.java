@@ -76,6 +76,11 @@ public interface GroupType {
         return List.of();
     }
 
+    /** Returns whether a member commits in an epoch in which a pause may have taken all its partitions. */
+    default boolean commitsInPause(CommitCommand command) {
+        return false;
+    }
+
     /** Returns what serves classic members in groups of this type; null if they cannot join. */
     default @Nullable ClassicProtocol classicMembers() {
         return null;

@@ -4,7 +4,6 @@ import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Clock;
-import io.flotilla.broker.group.classic.ClassicPause;
 import io.flotilla.broker.group.classic.EachResult;
 import io.flotilla.broker.group.classic.Group;
 import io.flotilla.broker.group.classic.GroupRecords;
@@ -15,6 +14,7 @@ import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.classic.Rebalances;
 import io.flotilla.broker.group.classic.Subscription;
 import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
 import io.flotilla.broker.group.offsets.TopicPartition;
@@ -73,7 +73,12 @@ final class Offsets {
     /** One error code for each offset, in order. */
     Outcome<List<ErrorCode>> commit(CommitCommand command, boolean transactional) {
         Group group = groups.get(command.groupId());
+        OffsetTable stored = group == null ? new OffsetTable() : group.offsets;
+        boolean idle = pauses.isIdle(command);
         ErrorCode error = checkCommit(group, command, transactional);
+        if (idle) {
+            error = checkIdleCommit(error, pauses.repeats(stored, command), transactional);
+        }
         if (error != ErrorCode.NONE) {
             return Outcome.read(Collections.nCopies(command.offsets().size(), error));
         }
@@ -85,7 +90,9 @@ final class Offsets {
         long expiry = command.retentionMs() < 0 ? CommittedOffset.NO_EXPIRY : now + command.retentionMs();
         List<MachineRecord> records = new ArrayList<>(command.offsets().size());
         List<ErrorCode> results = new ArrayList<>(command.offsets().size());
-        OffsetTable stored = group == null ? new OffsetTable() : group.offsets;
+        boolean mayBeSeek = !transactional && namesNoMember(command);
+        // Only a complete pause lets a seek pass while there are members.
+        boolean liveSeek = mayBeSeek && group != null && hasMembers(group);
         long growth = 0;
         for (CommitCommand.OffsetToCommit each : command.offsets()) {
             String metadata = each.metadata() == null ? "" : each.metadata();
@@ -93,12 +100,16 @@ final class Offsets {
                 results.add(ErrorCode.OFFSET_METADATA_TOO_LARGE);
                 continue;
             }
+            results.add(ErrorCode.NONE);
+            if (!mayBeSeek && pauses.ignores(command.groupId(), stored, each, idle)) {
+                continue;
+            }
             TopicPartition partition = each.partition();
             long origin = CommittedOffset.origin(0, copied.handover(stored, partition));
             CommittedOffset offset = new CommittedOffset(
                     each.offset(), each.leaderEpoch(), metadata, now, expiry, partition.topicId(), origin);
-            records.add(GroupRecords.offset(command.groupId(), partition.topic(), partition.partition(), offset));
-            results.add(ErrorCode.NONE);
+            long replaced = liveSeek ? pauses.replacedBy(stored, each) : LiveSeek.NONE;
+            records.add(GroupRecords.offset(command.groupId(), partition.topic(), partition.partition(), offset, replaced));
             growth += transactional
                     ? PendingOffsets.growth(command.groupId(), partition.topic(), offset)
                     : stored.growth(partition.topic(), partition.partition(), offset);
@@ -145,6 +156,16 @@ final class Offsets {
                 : error;
     }
 
+    /** Corrects the result of {@link #checkCommit} for a member whose partitions a pause has taken. */
+    private static ErrorCode checkIdleCommit(ErrorCode error, boolean repeats, boolean transactional) {
+        if (transactional) {
+            // New offsets would reopen the pause, and the transaction must not commit without them.
+            return error == ErrorCode.NONE && !repeats ? ErrorCode.ILLEGAL_GENERATION : error;
+        }
+        // The pause and its end raise the epoch while commits are in flight.
+        return error == ErrorCode.STALE_MEMBER_EPOCH && repeats ? ErrorCode.NONE : error;
+    }
+
     private static boolean namesNoMember(CommitCommand command) {
         MemberIdentity member = command.member();
         return command.generation() < 0 && member.memberId().isEmpty() && member.instanceId() == null;
@@ -172,8 +193,7 @@ final class Offsets {
         if (error != ErrorCode.NONE) {
             return error;
         }
-        if (command.generation() != group.generation
-                || ClassicPause.hasRevoked(group, command.member().memberId())) {
+        if (command.generation() != group.generation) {
             return ErrorCode.ILLEGAL_GENERATION;
         }
         // The new generation has no assignment yet, so whatever the member read belongs to the one before.
@@ -199,6 +219,9 @@ final class Offsets {
                 offset = CommittedOffset.UNSTABLE;
             }
             found.add(offset != null && offset.isFor(each.topicId()) ? offset : null);
+        }
+        if (group != null) {
+            pauses.fetched(group, partitions);
         }
         return found;
     }

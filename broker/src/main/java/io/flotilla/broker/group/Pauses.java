@@ -3,13 +3,24 @@ package io.flotilla.broker.group;
 import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.group.classic.ClassicPause;
 import io.flotilla.broker.group.classic.Group;
+import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.LiveSeek;
+import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.wire.message.DescribeGroupPauseResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** How far the groups of one machine have followed their {@link PauseSetting}. Members learn of a pause through their heartbeats. */
+/**
+ * How far the groups of one machine have followed their {@link PauseSetting}. Members learn of a pause through their heartbeats.
+ *
+ * <p>Many applications commit the positions that they remember, whether or not they hold the partitions. An error would make them rejoin
+ * or fail, so a commit that brings nothing new, or that a {@link LiveSeek} supersedes, succeeds without effect.
+ */
 @NullMarked
 final class Pauses {
     private final Map<String, Group> groups;
@@ -45,6 +56,86 @@ final class Pauses {
                 .busyMembers(busyMembers(groupId))
                 .pendingOffsets(!pending.keys(groupId).isEmpty())
                 .build();
+    }
+
+    /** Returns whether the commit comes from a member whose partitions a pause has taken. */
+    boolean isIdle(CommitCommand command) {
+        GroupType type = context.ids().typeOf(command.groupId());
+        if (type != null) {
+            return type.commitsInPause(command);
+        }
+        Group group = groups.get(command.groupId());
+        return group != null && ClassicPause.hasRevoked(group, command.member().memberId());
+    }
+
+    /** Returns whether an idle member's commit only repeats stored or superseded offsets. */
+    boolean repeats(OffsetTable table, CommitCommand command) {
+        return command.offsets().stream().allMatch(each -> isSuperseded(table, each) || isStored(table, each));
+    }
+
+    /** Returns whether a member's commit of an offset must have no effect. */
+    boolean ignores(String groupId, OffsetTable table, CommitCommand.OffsetToCommit commit, boolean idle) {
+        LiveSeek seek = seek(table, commit.partition());
+        // Only in a later pause can an idle member have read since the seek.
+        if (idle && seek != null && !(seek.isFetched() && isRequested(groupId))) {
+            seek.addOldPosition(commit.offset());
+            return true;
+        }
+        return isSuperseded(table, commit) || (idle && isStored(table, commit));
+    }
+
+    /** Returns the {@link LiveSeek#replaced} to store with a live seek. */
+    long replacedBy(OffsetTable table, CommitCommand.OffsetToCommit commit) {
+        LiveSeek earlier = seek(table, commit.partition());
+        if (earlier != null) {
+            return earlier.replaced();
+        }
+        CommittedOffset before = stored(table, commit.partition());
+        return Math.max(0, before == null ? commit.offset() : before.offset());
+    }
+
+    /** Notes that somebody has fetched these offsets. It was no member if none has an assignment. */
+    void fetched(Group group, List<TopicPartition> partitions) {
+        if (!group.offsets.seeks().isEmpty() && isAssigned(group)) {
+            partitions.stream()
+                    .map(partition -> seek(group.offsets, partition))
+                    .filter(Objects::nonNull)
+                    .forEach(LiveSeek::markFetched);
+        }
+    }
+
+    /** Members with an assignment may have fetched their offsets from the previous coordinator. */
+    void loaded() {
+        groups.values().stream()
+                .filter(group -> !group.offsets.seeks().isEmpty() && isAssigned(group))
+                .forEach(group -> group.offsets.seeks().forEach(LiveSeek::markFetched));
+    }
+
+    private boolean isAssigned(Group group) {
+        GroupType type = context.ids().typeOf(group.id);
+        return type == null
+                ? ClassicPause.isAssigned(group)
+                : !type.canPause() || !type.busyMembers(group.id).isEmpty();
+    }
+
+    private static boolean isSuperseded(OffsetTable table, CommitCommand.OffsetToCommit commit) {
+        LiveSeek seek = seek(table, commit.partition());
+        return seek != null && seek.supersedes(commit.offset());
+    }
+
+    private static boolean isStored(OffsetTable table, CommitCommand.OffsetToCommit commit) {
+        CommittedOffset stored = stored(table, commit.partition());
+        return stored != null && stored.offset() == commit.offset();
+    }
+
+    private static @Nullable LiveSeek seek(OffsetTable table, TopicPartition partition) {
+        LiveSeek seek = table.seek(partition.topic(), partition.partition());
+        return seek != null && stored(table, partition) != null ? seek : null;
+    }
+
+    private static @Nullable CommittedOffset stored(OffsetTable table, TopicPartition partition) {
+        CommittedOffset stored = table.get(partition.topic(), partition.partition());
+        return stored != null && stored.isFor(partition.topicId()) ? stored : null;
     }
 
     private List<String> busyMembers(String groupId) {

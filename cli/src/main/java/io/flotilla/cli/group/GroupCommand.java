@@ -157,10 +157,7 @@ public final class GroupCommand implements Runnable {
             pause.await(wait);
             Group after = new Groups(client).describe(id);
             out().println("Paused group " + id);
-            if (after.members().isEmpty()) {
-                out().println(
-                                "It has no members. The pause stops those that join, but no consumer that assigns its own partitions.");
-            }
+            GroupPause.caution(after).ifPresent(out()::println);
             after.missingOffsets(before.partitions()).ifPresent(out()::println);
         }
     }

@@ -36,7 +36,7 @@ record GroupFormat(
     static GroupFormat of(KafkaClient client, Group group) {
         String id = group.id();
         List<ExpiredUnread> expired = ExpiredUnread.of(client, id);
-        Optional<String> pause = new GroupPause(client, id).describe();
+        Optional<String> pause = new GroupPause(client, id).describe(group);
         Optional<GroupHistory> history = GroupHistory.of(client, id);
         return group.type() == GroupType.SHARE
                 ? new GroupFormat(

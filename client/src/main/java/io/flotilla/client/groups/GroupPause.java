@@ -49,16 +49,29 @@ public final class GroupPause {
 
     /** Returns a sentence about the pause; empty if the group is not paused, or its coordinator does not say. */
     public Optional<String> describe() {
-        return requested().map(GroupPause::describe);
+        return requested().map(GroupPause::sentence);
     }
 
-    private static String describe(DescribeGroupPauseResponse status) {
+    /** Like {@link #describe()}, and adds the {@link #caution}. */
+    public Optional<String> describe(Group group) {
+        return describe().map(status -> status + caution(group).map(" "::concat).orElse(""));
+    }
+
+    private static String sentence(DescribeGroupPauseResponse status) {
         if (!status.obstacle().isEmpty()) {
             return "The group's pause has no effect: " + status.obstacle() + ".";
         }
         return awaitedByCoordinator(status)
                 .map(what -> "The group is pausing, and waits for " + what + ".")
                 .orElse(status.indefinite() ? "The group is paused." : "The group is paused for a live seek.");
+    }
+
+    /** Returns what a pause cannot promise for a group without members, whose kind of application is unknown. */
+    public static Optional<String> caution(Group group) {
+        return group.members().isEmpty() && group.type() != GroupType.SHARE
+                ? Optional.of("It has no members. The pause stops plain consumers that join, but not Kafka Streams"
+                        + " or a consumer that assigns its own partitions.")
+                : Optional.empty();
     }
 
     /** Returns whether a pause stops the group, as far as its coordinator says. */

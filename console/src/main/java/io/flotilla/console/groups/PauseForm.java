@@ -20,7 +20,7 @@ public final class PauseForm {
 
     /** Returns a sentence about the group's pause, if it has one. */
     public static Optional<String> status(Visit visit, Group group) {
-        return new GroupPause(visit.client(), group.id()).describe();
+        return new GroupPause(visit.client(), group.id()).describe(group);
     }
 
     private static Response pause(Visit visit) {

@@ -19,6 +19,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code group pause}, {@code group resume} and {@code group seek --live} on a real cluster. */
 @ExtendWith(SharedCluster.class)
@@ -53,6 +55,41 @@ final class GroupPauseTest {
             Await.untilAsserted(() -> assertThat(member.values()).containsExactly("a", "b", "c", "bad", "c"));
         }
         assertThat(cluster.log(1) + cluster.log(2) + cluster.log(3)).contains("seeks pausing-0 from 4 to 2");
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        "EAGER, ASYNC", "EAGER, SYNC", "EAGER, TRANSACTION",
+        "COOPERATIVE, ASYNC", "COOPERATIVE, SYNC", "COOPERATIVE, TRANSACTION",
+        "CONSUMER, ASYNC", "CONSUMER, SYNC", "CONSUMER, TRANSACTION"
+    })
+    void aMemberThatKeepsCommittingItsOldPositionsFollowsSeeks(
+            RememberingMember.Protocol protocol, RememberingMember.Commit commit) {
+        String name = "remembers-" + protocol + "-" + commit;
+        createWithRecords(name);
+        try (var member = new RememberingMember(clients, name, protocol, commit)) {
+            Await.untilAsserted(() -> assertThat(member.values()).containsExactly("a", "b"));
+            member.awaitCommits();
+            cli.out("group seek " + name + " --live --to-offset 1");
+            Await.untilAsserted(() -> assertThat(member.values()).containsExactly("a", "b", "b"));
+
+            cli.out("group pause " + name);
+            int epoch = member.epoch();
+            member.awaitCommits();
+            assertThat(member.epoch()).as("rebalances during the pause").isLessThanOrEqualTo(epoch + 1);
+            cli.reading("bad\n").out("produce " + name);
+            cli.out("group seek " + name + " --to-offset 3 --yes");
+            cli.out("group resume " + name);
+            Await.until("it has its partition again", member::isAssigned);
+            member.awaitCommits();
+            assertThat(cli.out("group seek " + name + " --live --dry-run --to-end")).containsPattern(name + " +0 +3 +3\n");
+            cli.reading("c\n").out("produce " + name);
+            Await.untilAsserted(() -> assertThat(member.values()).containsExactly("a", "b", "b", "c"));
+        }
+        assertThat(cli.out("group pause " + name)).contains("no members", "not Kafka Streams");
+        assertThat(cli.out("group describe " + name)).contains("not Kafka Streams");
+        cli.out("group resume " + name);
     }
 
     @Test

@@ -33,6 +33,11 @@ public final class ClassicPause {
                 .toList();
     }
 
+    /** Returns whether the group has members, and no pause has emptied their assignments. */
+    public static boolean isAssigned(Group group) {
+        return !group.paused && !group.members().isEmpty();
+    }
+
     /** Returns whether a pause has taken all of a member's partitions. That lasts until the first assignment after the pause. */
     public static boolean hasRevoked(Group group, String memberId) {
         Member member = group.paused ? group.member(memberId) : null;

@@ -4,6 +4,7 @@ import static io.flotilla.broker.coordinator.MachineRecord.encode;
 
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.group.offsets.CommittedOffset;
+import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.wire.message.GroupMetadataKey;
 import io.flotilla.wire.message.GroupMetadataValue;
@@ -75,6 +76,12 @@ public final class GroupRecords {
     }
 
     public static MachineRecord offset(String groupId, String topic, int partition, CommittedOffset offset) {
+        return offset(groupId, topic, partition, offset, LiveSeek.NONE);
+    }
+
+    /** Returns the record of an offset, with the {@link LiveSeek#replaced} of the seek that writes it. */
+    public static MachineRecord offset(
+            String groupId, String topic, int partition, CommittedOffset offset, long replaced) {
         short version =
                 offset.expireTimestamp() == CommittedOffset.NO_EXPIRY ? OFFSET_VERSION : OFFSET_VERSION_WITH_EXPIRY;
         OffsetCommitValue value = OffsetCommitValue.builder()
@@ -86,6 +93,7 @@ public final class GroupRecords {
                 .topicId(offset.topicId())
                 .copyRound(offset.copyRound())
                 .handover(offset.handover())
+                .replaced(replaced)
                 .build();
         return new MachineRecord(offsetKey(groupId, topic, partition), encode(version, value, version));
     }
@@ -96,7 +104,14 @@ public final class GroupRecords {
 
     /** The offset in a record's value. */
     public static CommittedOffset readOffset(ByteBuf in) {
-        OffsetCommitValue value = OffsetCommitValue.read(in, in.readShort());
+        return offsetOf(readOffsetValue(in));
+    }
+
+    public static OffsetCommitValue readOffsetValue(ByteBuf in) {
+        return OffsetCommitValue.read(in, in.readShort());
+    }
+
+    public static CommittedOffset offsetOf(OffsetCommitValue value) {
         return new CommittedOffset(
                 value.offset(),
                 value.leaderEpoch(),

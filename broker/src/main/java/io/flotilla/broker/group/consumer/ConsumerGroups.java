@@ -177,6 +177,17 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
                 .toList();
     }
 
+    @Override
+    public boolean commitsInPause(CommitCommand command) {
+        Roster<ConsumerState, ConsumerMember, PartitionId> group = group(command.groupId());
+        String memberId = command.member().memberId();
+        if (command.generation() < 0 || !group.members().containsKey(memberId)) {
+            return false;
+        }
+        Progress<PartitionId> progress = group.progress(memberId);
+        return isPausedAt(group, command.generation()) && !(isBusy(progress) && isCurrent(command, progress));
+    }
+
     /** A static member that is away keeps its partitions, but will start from the committed offsets. */
     private static boolean isBusy(Progress<PartitionId> progress) {
         return progress.epoch() != StaticMembers.AWAY && !progress.held().isEmpty();
@@ -193,17 +204,21 @@ public final class ConsumerGroups extends MemberGroups<ConsumerState, ConsumerMe
             return ErrorCode.UNSUPPORTED_VERSION; // Before version 9 the client would not know STALE_MEMBER_EPOCH.
         }
         Progress<PartitionId> progress = group.progress(command.member().memberId());
-        if (isPausedAt(group, progress.epoch()) && !isBusy(progress)) {
-            return staleEpoch(member); // A late commit would overwrite a seek.
+        if (progress.epoch() == StaticMembers.AWAY && isPausedAt(group, progress.epoch())) {
+            return staleEpoch(member); // The pause did not wait for it, so its late commit could overwrite a seek.
         }
+        return isCurrent(command, progress) ? ErrorCode.NONE : staleEpoch(member);
+    }
+
+    /** Returns whether a commit has the member's epoch, or an older one since which the member has held the partitions. */
+    private static boolean isCurrent(CommitCommand command, Progress<PartitionId> progress) {
         int epoch = command.generation();
-        boolean accepted = epoch == progress.epoch()
+        return epoch == progress.epoch()
                 || (epoch < progress.epoch()
                         && command.offsets().stream()
                                 .map(CommitCommand.OffsetToCommit::partition)
                                 .allMatch(each ->
                                         progress.holdsSince(new PartitionId(each.topicId(), each.partition()), epoch)));
-        return accepted ? ErrorCode.NONE : staleEpoch(member);
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.flotilla.broker.group.offsets;
 
 import io.flotilla.broker.memory.HeapSize;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,6 +18,11 @@ public final class OffsetTable {
     private static final int BOXED_BYTES = 16;
 
     private final SortedMap<String, SortedMap<Integer, CommittedOffset>> topics = new TreeMap<>();
+
+    /** The offsets that a live seek wrote. Null while there are none, as in nearly all groups. */
+    private Map<Place, LiveSeek> seeks;
+
+    private record Place(String topic, int partition) {}
 
     private long lastCommitMs;
     private long commitIntervalMs;
@@ -48,13 +56,41 @@ public final class OffsetTable {
 
     /** Returns the heap that it added, in bytes. */
     public long put(String topic, int partition, CommittedOffset offset) {
-        long growth = growth(topic, partition, offset);
+        long growth = growth(topic, partition, offset) - endSeek(topic, partition);
         lastCommitMs = Math.max(lastCommitMs, offset.commitTimestamp());
         SortedMap<Integer, CommittedOffset> partitions = topics.computeIfAbsent(topic, name -> new TreeMap<>());
         CommittedOffset sibling = partitions.isEmpty() ? offset : partitions.get(partitions.firstKey());
         CommittedOffset before = partitions.put(partition, offset.sharingWith(sibling));
         commitIntervalMs = before == null ? 0 : Math.max(0, offset.commitTimestamp() - before.commitTimestamp());
         return growth;
+    }
+
+    /** Notes that a live seek wrote the offset that was just put. Returns the heap that it added, in bytes. */
+    public long markSeek(String topic, int partition, long replaced) {
+        if (seeks == null) {
+            seeks = new HashMap<>();
+        }
+        seeks.put(new Place(topic, partition), new LiveSeek(get(topic, partition).offset(), replaced));
+        return LiveSeek.HEAP_BYTES;
+    }
+
+    /** Returns the live seek that wrote a partition's offset, or null. */
+    public LiveSeek seek(String topic, int partition) {
+        return seeks == null ? null : seeks.get(new Place(topic, partition));
+    }
+
+    public Collection<LiveSeek> seeks() {
+        return seeks == null ? List.of() : seeks.values();
+    }
+
+    private long endSeek(String topic, int partition) {
+        if (seeks == null || seeks.remove(new Place(topic, partition)) == null) {
+            return 0;
+        }
+        if (seeks.isEmpty()) {
+            seeks = null;
+        }
+        return LiveSeek.HEAP_BYTES;
     }
 
     /** Estimates the heap that {@link #put} would add. */
@@ -81,7 +117,7 @@ public final class OffsetTable {
         if (partitions == null) {
             return 0;
         }
-        long freed = entryBytes(partition, partitions.remove(partition));
+        long freed = entryBytes(partition, partitions.remove(partition)) + endSeek(topic, partition);
         if (partitions.isEmpty()) {
             freed += topicBytes(topic);
             topics.remove(topic);

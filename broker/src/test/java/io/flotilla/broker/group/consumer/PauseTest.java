@@ -3,8 +3,11 @@ package io.flotilla.broker.group.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.CommitCommand;
+import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -14,12 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a coordinator does with a paused group, in virtual time. */
 final class PauseTest {
+    private static final long TARGET = 5;
+
     private final ConsumerBed bed = new ConsumerBed();
     private final ClassicClient classic = new ClassicClient(bed, null);
     private final ConsumerBed.Client modern = bed.client("a");
 
     @Test
-    void anEagerMemberCommitsUntilItRejoinsAndThenNotBeforeItsNextAssignment() {
+    void aSeekWaitsForAnEagerMemberAndOutlastsItsCommits() {
         classic.rejoin(false);
         pause(true);
         assertThat(classic.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
@@ -29,13 +34,15 @@ final class PauseTest {
         assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         assertThat(classic.heartbeat()).isEqualTo(ErrorCode.NONE);
         assertThat(seek()).isEqualTo(ErrorCode.NONE);
-        assertThat(classicCommit()).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        assertThat(classicCommit()).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).isEqualTo(TARGET);
 
         pause(false);
         bed.failOver();
         assertThat(seek()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         assertThat(classic.heartbeat()).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
-        assertThat(classicCommit()).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        assertThat(classicCommit()).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).isEqualTo(TARGET);
         classic.rejoin(false);
         assertThat(classic.owned).hasSize(4);
         assertThat(classicCommit()).isEqualTo(ErrorCode.NONE);
@@ -65,7 +72,8 @@ final class PauseTest {
         assertThat(bed.commit(modern.id, modern.epoch, 0)).isEqualTo(ErrorCode.NONE);
         modern.beat();
         assertThat(seek()).isEqualTo(ErrorCode.NONE);
-        assertThat(bed.commit(modern.id, modern.epoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertThat(bed.commit(modern.id, modern.epoch, 0)).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).isEqualTo(TARGET);
         pause(false);
         bed.failOver();
         bed.settle(modern);
@@ -81,16 +89,89 @@ final class PauseTest {
         assertThat(seek()).isEqualTo(ErrorCode.NONE);
         pause(false);
         bed.failOver();
-        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertSeekOutlastsCommitIn(pausedEpoch);
         other.beat();
-        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertSeekOutlastsCommitIn(pausedEpoch);
         bed.failOver();
-        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertSeekOutlastsCommitIn(pausedEpoch);
         other.beat();
-        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertSeekOutlastsCommitIn(pausedEpoch);
         bed.settle(modern, other);
-        assertThat(bed.commit(modern.id, pausedEpoch, 0)).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
-        assertThat(bed.commit(modern.id, modern.epoch, 0)).isEqualTo(ErrorCode.NONE);
+        assertSeekOutlastsCommitIn(pausedEpoch);
+        fetch();
+        assertThat(commit(false, false, 9)).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).isEqualTo(9);
+    }
+
+    private void assertSeekOutlastsCommitIn(int epoch) {
+        bed.commit(modern.id, epoch, 0);
+        assertThat(committed()).isEqualTo(TARGET);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aRememberedPositionCountsAgainOnceTheMemberMayHaveReadUpToIt(boolean isClassic, boolean transactional) {
+        pauseAtTen(isClassic);
+        assertThat(commit(isClassic, transactional, 10)).isEqualTo(ErrorCode.NONE);
+        assertThat(seek(8)).isEqualTo(ErrorCode.NONE);
+        assertThat(seek(6)).isEqualTo(ErrorCode.NONE);
+        bed.failOver();
+        assertThat(fetch()).as("a tool's fetch").isEqualTo(6);
+        resume(isClassic);
+        assertThat(commit(isClassic, transactional, 10)).isEqualTo(ErrorCode.NONE);
+        assertThat(fetch()).isEqualTo(6);
+        assertThat(commit(isClassic, transactional, 10)).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theNextCoordinatorTakesTheProgressOfAResumedMember(boolean isClassic) {
+        pauseAtTen(isClassic);
+        seek(6);
+        resume(isClassic);
+        fetch();
+        bed.failOver();
+        commit(isClassic, true, 10);
+        assertThat(committed()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void skippedRecordsStaySkippedUntilTheApplicationMovesItself(boolean isClassic) {
+        pauseAtTen(isClassic);
+        seek(15);
+        assertThat(commit(isClassic, false, 12)).isEqualTo(ErrorCode.NONE);
+        resume(isClassic);
+        assertThat(fetch()).isEqualTo(15);
+        assertThat(commit(isClassic, false, 10)).isEqualTo(ErrorCode.NONE);
+        assertThat(commit(isClassic, false, 12)).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).isEqualTo(15);
+        commit(isClassic, false, 3);
+        assertThat(committed()).isEqualTo(3);
+        commit(isClassic, false, 10);
+        assertThat(committed()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lateProgressIsStoredButFailsATransaction(boolean isClassic) {
+        pauseAtTen(isClassic);
+        assertThat(commit(isClassic, true, 12)).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+        assertThat(commit(isClassic, false, 12)).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).isEqualTo(12);
+    }
+
+    @Test
+    void aRepeatedCommitInFlightSurvivesTheEpochsOfAPause() {
+        pauseAtTen(false);
+        CommitCommand inFlight = command(modern.id, modern.epoch, 10);
+        seek(6);
+        resume(false);
+        assertThat(bed.ask(machine -> machine.commit(inFlight)).get(0)).isEqualTo(ErrorCode.NONE);
+        assertThat(bed.ask(machine -> machine.commitInTransaction(inFlight)).get(0))
+                .isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertThat(committed()).isEqualTo(6);
     }
 
     @Test
@@ -202,7 +283,64 @@ final class PauseTest {
     }
 
     private ErrorCode seek() {
-        return bed.commit("", -1, 0);
+        return seek(TARGET);
+    }
+
+    private ErrorCode seek(long offset) {
+        return bed.ask(machine -> machine.commit(command("", -1, offset))).get(0);
+    }
+
+    private ErrorCode commit(boolean isClassic, boolean transactional, long offset) {
+        CommitCommand command = isClassic
+                ? command(classic.id, classic.generation, offset)
+                : command(modern.id, modern.epoch, offset);
+        // The bed stores a transaction's offsets at once.
+        return bed.ask(machine -> transactional ? machine.commitInTransaction(command) : machine.commit(command))
+                .get(0);
+    }
+
+    private CommitCommand command(String memberId, int epoch, long offset) {
+        return new CommitCommand(
+                ConsumerBed.GROUP,
+                new MemberIdentity(memberId, null),
+                epoch,
+                -1,
+                true,
+                List.of(new CommitCommand.OffsetToCommit(partition(), offset, -1, "")));
+    }
+
+    private TopicPartition partition() {
+        return bed.commitCommand("", -1, 0).offsets().get(0).partition();
+    }
+
+    /** Fetches the offset as a member does before it reads. */
+    private long fetch() {
+        return bed.ask(machine -> machine.fetch(ConsumerBed.GROUP, List.of(partition()), false))
+                .get(0)
+                .offset();
+    }
+
+    private long committed() {
+        return bed.ask(machine -> machine.fetchAll(ConsumerBed.GROUP, false))
+                .get("t")
+                .get(0)
+                .offset();
+    }
+
+    /** Lets a member commit offset 10, and pauses its group. */
+    private void pauseAtTen(boolean isClassic) {
+        nextAssignment(isClassic);
+        assertThat(commit(isClassic, false, 10)).isEqualTo(ErrorCode.NONE);
+        pause(true);
+        nextAssignment(isClassic);
+        if (isClassic) {
+            assertThat(classic.heartbeat()).isEqualTo(ErrorCode.NONE);
+        }
+    }
+
+    private void resume(boolean isClassic) {
+        pause(false);
+        assertThat(nextAssignment(isClassic)).hasSize(4);
     }
 
     private ErrorCode classicCommit() {
