@@ -57,7 +57,7 @@ final class OrphanSweep implements TableUpkeep.Task {
 
     private void sweep(Table loaded, SupportsPrefixOperations store, long cutoffMs) throws IOException {
         OwnFiles own = OwnFiles.of(loaded);
-        ReachableFiles reachable = ReachableFiles.of(loaded);
+        ReachableFiles reachable = ReachableFiles.byName(loaded);
         int deleted = 0;
         for (String directory : directories(loaded)) {
             for (FileInfo file : store.listPrefix(directory)) {

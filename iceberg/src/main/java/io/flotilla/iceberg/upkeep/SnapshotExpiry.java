@@ -5,14 +5,13 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.iceberg.catalog.TableVersion;
-import io.flotilla.iceberg.rows.OwnFiles;
 import java.io.IOException;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
-import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.util.LocationUtil;
 
-/** Expires snapshots, and deletes the manifests and Flotilla's data files that only they named. */
+/** Expires snapshots, and deletes the files under the table's location that only they named, whoever wrote them. */
 final class SnapshotExpiry implements TableUpkeep.Task {
     private static final int MAX_BATCH = 2_000;
     private static final long MAX_WAIT_NANOS = HOURS.toNanos(1);
@@ -67,14 +66,15 @@ final class SnapshotExpiry implements TableUpkeep.Task {
     }
 
     private void deleteFiles(TableMetadata before, Table after) throws IOException {
-        FileIO io = after.io();
-        OwnFiles own = OwnFiles.of(after);
-        ReachableFiles reachable = ReachableFiles.of(after);
+        String root = ReachableFiles.path(LocationUtil.stripTrailingSlash(after.location())) + "/";
+        ReachableFiles reachable = ReachableFiles.byPath(after);
         for (Snapshot snapshot : before.snapshots()) {
-            reachable.add(
-                    snapshot,
-                    file -> table.deleteIf(io, file, location -> own.contains(io, location)),
-                    manifest -> table.delete(io, manifest));
+            reachable.add(snapshot, file -> {
+                // A file elsewhere was only lent to the table, as by add_files.
+                if (ReachableFiles.path(file).startsWith(root) && !file.contains("/../")) {
+                    table.delete(after.io(), file);
+                }
+            });
         }
     }
 }

@@ -176,9 +176,7 @@ final class SmallFileMergeTest {
         lake.table().newDelete().deleteFromRowFilter(Expressions.alwaysTrue()).commit();
         lake.export(1);
         lake.settle();
-        assertThat(lake.stored("data"))
-                .hasSize(3)
-                .containsAll(foreign.stream().map(DataFile::location).toList());
+        assertThat(lake.stored("data")).hasSize(1);
     }
 
     private DataFile unmarked(long offset) {

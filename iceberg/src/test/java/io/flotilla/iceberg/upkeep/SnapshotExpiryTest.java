@@ -14,7 +14,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.DeleteFiles;
+import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.rest.responses.LoadTableResponse;
@@ -53,6 +58,55 @@ final class SnapshotExpiryTest {
         assertThat(lake.offsets(lake.table().snapshot("audit").snapshotId())).isEqualTo(range(0, 2));
         assertThat(lake.offsets(inBranch)).isEqualTo(range(0, 4));
         assertThat(lake.offsets(lake.table().snapshot("trial").snapshotId())).isEqualTo(range(0, 6));
+    }
+
+    @Test
+    void deletesAnotherWritersFilesOnlyUnderTheTablesLocationAndAfterTheirLastSnapshot() {
+        lake.export(1);
+        String root = lake.table().location();
+        DataFile erased = foreign(root + "/data/a/part.parquet");
+        DataFile namesake = foreign(root + "/data/b/part.parquet");
+        DataFile tagged = foreign(root + "/data/tagged.parquet");
+        List<DataFile> outside = List.of(foreign(root + "2/data/x.parquet"), foreign(root + "/../other/y.parquet"));
+        DeleteFile deletes = FileMetadata.deleteFileBuilder(lake.table().spec())
+                .ofPositionDeletes()
+                .withPartition(erased.partition())
+                .withPath(foreign(root + "/data/deletes.parquet").location())
+                .withFileSizeInBytes(50)
+                .withRecordCount(1)
+                .build();
+        lake.table().newAppend().appendFile(tagged).appendFile(namesake).commit();
+        lake.export(1);
+        lake.table().manageSnapshots().createTag("audit", lake.snapshot()).commit();
+        RowDelta added = lake.table().newRowDelta().addRows(erased).addDeletes(deletes);
+        outside.forEach(added::addRows);
+        added.commit();
+        lake.settle();
+        assertThat(lake.stored("data")).contains(erased.location(), deletes.location());
+
+        lake.table().newRewrite().deleteFile(deletes).commit();
+        DeleteFiles removed = lake.table().newDelete().deleteFile(erased).deleteFile(tagged);
+        outside.forEach(removed::deleteFile);
+        removed.commit();
+        lake.export(1);
+        lake.set("gc.enabled", "false");
+        lake.pass(Duration.ofDays(2));
+        lake.step();
+        assertThat(lake.stored("data")).contains(erased.location());
+        lake.set("gc.enabled", "true");
+        lake.settle();
+        assertThat(lake.stored("data"))
+                .contains(namesake.location(), tagged.location())
+                .doesNotContain(erased.location(), deletes.location());
+        assertThat(outside).allMatch(file -> lake.store.fileExists(file.location()));
+
+        lake.table().manageSnapshots().removeTag("audit").commit();
+        lake.settle();
+        assertThat(lake.stored("data")).contains(namesake.location()).doesNotContain(tagged.location());
+    }
+
+    private DataFile foreign(String location) {
+        return lake.move(lake.write(100), location);
     }
 
     @Test

@@ -108,7 +108,10 @@ final class UpkeepFixture implements Clock, AutoCloseable {
 
     /** Moves an uncommitted file. */
     DataFile rename(DataFile file, String name) {
-        String location = table().location() + "/data/" + name;
+        return move(file, table().location() + "/data/" + name);
+    }
+
+    DataFile move(DataFile file, String location) {
         store.addFile(location, bytes(file.location()));
         store.deleteFile(file.location());
         return DataFiles.builder(table().spec()).copy(file).withPath(location).build();
