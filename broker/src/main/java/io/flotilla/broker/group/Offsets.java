@@ -92,7 +92,7 @@ final class Offsets {
         List<ErrorCode> results = new ArrayList<>(command.offsets().size());
         boolean mayBeSeek = !transactional && namesNoMember(command);
         // Only a complete pause lets a seek pass while there are members.
-        boolean liveSeek = mayBeSeek && group != null && hasMembers(group);
+        boolean liveSeek = mayBeSeek && hasMembers(group == null ? new Group(command.groupId()) : group);
         long growth = 0;
         for (CommitCommand.OffsetToCommit each : command.offsets()) {
             String metadata = each.metadata() == null ? "" : each.metadata();
@@ -109,7 +109,8 @@ final class Offsets {
             CommittedOffset offset = new CommittedOffset(
                     each.offset(), each.leaderEpoch(), metadata, now, expiry, partition.topicId(), origin);
             long replaced = liveSeek ? pauses.replacedBy(stored, each) : LiveSeek.NONE;
-            records.add(GroupRecords.offset(command.groupId(), partition.topic(), partition.partition(), offset, replaced));
+            records.add(
+                    GroupRecords.offset(command.groupId(), partition.topic(), partition.partition(), offset, replaced));
             growth += transactional
                     ? PendingOffsets.growth(command.groupId(), partition.topic(), offset)
                     : stored.growth(partition.topic(), partition.partition(), offset);

@@ -83,7 +83,8 @@ final class GroupPauseTest {
             cli.out("group resume " + name);
             Await.until("it has its partition again", member::isAssigned);
             member.awaitCommits();
-            assertThat(cli.out("group seek " + name + " --live --dry-run --to-end")).containsPattern(name + " +0 +3 +3\n");
+            assertThat(cli.out("group seek " + name + " --live --dry-run --to-end"))
+                    .containsPattern(name + " +0 +3 +3\n");
             cli.reading("c\n").out("produce " + name);
             Await.untilAsserted(() -> assertThat(member.values()).containsExactly("a", "b", "b", "c"));
         }

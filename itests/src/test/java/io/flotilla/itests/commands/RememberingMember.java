@@ -61,7 +61,8 @@ final class RememberingMember implements AutoCloseable {
             while (!stopped) {
                 consumer.poll(Duration.ofMillis(50)).forEach(record -> {
                     values.add(record.value());
-                    positions.put(new TopicPartition(name, record.partition()), new OffsetAndMetadata(record.offset() + 1));
+                    positions.put(
+                            new TopicPartition(name, record.partition()), new OffsetAndMetadata(record.offset() + 1));
                 });
                 epoch = consumer.groupMetadata().generationId();
                 assigned = !consumer.assignment().isEmpty();

@@ -70,7 +70,8 @@ public final class OffsetTable {
         if (seeks == null) {
             seeks = new HashMap<>();
         }
-        seeks.put(new Place(topic, partition), new LiveSeek(get(topic, partition).offset(), replaced));
+        seeks.put(
+                new Place(topic, partition), new LiveSeek(get(topic, partition).offset(), replaced));
         return LiveSeek.HEAP_BYTES;
     }
 

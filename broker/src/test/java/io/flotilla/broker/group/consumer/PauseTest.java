@@ -291,9 +291,8 @@ final class PauseTest {
     }
 
     private ErrorCode commit(boolean isClassic, boolean transactional, long offset) {
-        CommitCommand command = isClassic
-                ? command(classic.id, classic.generation, offset)
-                : command(modern.id, modern.epoch, offset);
+        CommitCommand command =
+                isClassic ? command(classic.id, classic.generation, offset) : command(modern.id, modern.epoch, offset);
         // The bed stores a transaction's offsets at once.
         return bed.ask(machine -> transactional ? machine.commitInTransaction(command) : machine.commit(command))
                 .get(0);
