@@ -43,6 +43,9 @@ tests:
       # The metadata leader changes.
       - {series: 'flotilla_mirror_return_behind{job="flotilla",instance="b1",link="old"}', values: 1+0x27 stale}
       - {series: 'flotilla_mirror_return_behind{job="flotilla",instance="b2",link="old"}', values: _x28 1+0x12}
+      - {series: 'flotilla_registry_used_percent{job="flotilla",instance="b1"}', values: 80+0x40}
+      - {series: 'flotilla_registry_used_percent{job="flotilla",instance="b2"}', values: 80+0x40}
+      - {series: 'flotilla_registry_used_percent{job="spacious",instance="b1"}', values: 79+0x40}
       - {series: 'flotilla_iceberg_delayed{job="flotilla",instance="b1",topic="t"}', values: 1+0x40}
       - {series: 'flotilla_iceberg_gap_age_seconds{job="flotilla",instance="b1",topic="t"}', values: 0+60x40}
       - {series: 'flotilla_tls_certificate_expiry_timestamp_seconds{job="flotilla",instance="b1"}', values: 86400+0x40}
@@ -83,6 +86,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorSourceUnavailable",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorLag",severity="warning",job="flotilla",link="old"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMirrorReturnBehind",severity="warning",job="flotilla",link="old"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaRegistryFilling",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTableDelayed",severity="warning",job="flotilla",topic="t"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaTableGap",severity="warning",job="flotilla",topic="t"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCertificateExpires",severity="warning",job="flotilla",instance="b1"}'}
@@ -168,18 +172,6 @@ tests:
         exp_samples:
           - {value: 1, labels: '{job="flotilla/gone"}'}
           - {value: 1, labels: '{job="kafka"}'}
-
-  - name: a registry that is 80% full is one alert for the cluster
-    interval: 1m
-    input_series:
-      - {series: 'flotilla_registry_used_percent{job="filling",instance="b1"}', values: 80+0x10}
-      - {series: 'flotilla_registry_used_percent{job="filling",instance="b2"}', values: 80+0x10}
-      - {series: 'flotilla_registry_used_percent{job="fine",instance="b1"}', values: 79+0x10}
-    promql_expr_test:
-      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
-        eval_time: 6m
-        exp_samples:
-          - {value: 1, labels: '{alertname="FlotillaRegistryFilling",job="filling"}'}
 
   - name: a group never settles if members keep leaving soon after they join, but not during a deployment
     interval: 5m

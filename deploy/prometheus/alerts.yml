@@ -249,14 +249,6 @@ groups:
           summary: A mirror is more than 5 minutes behind
           description: "A failover would lose that much. Unless this is the first copy, resume the link or raise its rate."
 
-      - alert: FlotillaRegistryFilling
-        expr: max by (job) (flotilla_registry_used_percent) >= 80
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: The schema registry is nearly full
-          description: "At its limit, it refuses everyone's new schemas. flotilla cluster health names the limit and the largest subject."
-
       - alert: FlotillaMirrorReturnBehind
         expr: max by (job, link) (max_over_time(flotilla_mirror_return_behind[1m])) > 0
         for: 5m
@@ -264,6 +256,14 @@ groups:
         annotations:
           summary: Kafka falls behind during a trial, or the way back is blocked
           description: "flotilla mirror status says why. Restart flotilla mirror return --follow, or stay here with flotilla mirror end-trial."
+
+      - alert: FlotillaRegistryFilling
+        expr: max by (job) (flotilla_registry_used_percent) >= 80
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The schema registry is nearly full
+          description: "At its limit, it refuses everyone's new schemas. flotilla cluster health names the limit and the largest subject."
 
       - alert: FlotillaTableDelayed
         expr: max by (job, topic) (flotilla_iceberg_delayed) > 0

@@ -98,6 +98,8 @@ final class MonitoringTest {
         queries.addAll(find("flotilla_\\w+", RULES));
         // This cluster has no link and no table; MirroringTest and TablesTest look for these series.
         queries.removeIf(query -> query.contains("flotilla_mirror_") || query.contains("flotilla_iceberg_"));
+        // Nor a registry; RestApiTest looks for those series.
+        queries.removeIf(query -> query.contains("flotilla_registry_"));
         // Nor does it let records expire unread; RetentionHoldTest looks for that series.
         queries.removeIf(query -> query.contains("flotilla_group_expired_"));
         check(
