@@ -6,6 +6,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.mirror.verify.Comparison;
 import io.flotilla.client.mirror.verify.Comparison.Reason;
 import io.flotilla.client.mirror.verify.MirrorVerification.Result;
+import io.flotilla.wire.message.DescribeMirrorsResponse.Notice;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -14,12 +15,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Prints what {@code mirror verify} found. */
-record VerificationFormat(List<Result> results) {
+/**
+ * Prints what {@code mirror verify} found.
+ *
+ * @param notCopied the selected topics of the source that have no mirror, with the reason
+ */
+record VerificationFormat(List<Result> results, List<Notice> notCopied) {
     private static final int ITEMS_SHOWN = 5;
 
+    /** A mirror that still copies may lag, but a promoted topic never gets what it lacks. */
     boolean isOk() {
-        return comparisons().size() == results.size() && differing() == 0;
+        return comparisons().size() == results.size()
+                && differing() == 0
+                && results.stream().noneMatch(result -> result.lacking() > 0 && (result.promoted() || records() == 0));
     }
 
     void print(PrintWriter out) {
@@ -48,7 +56,41 @@ record VerificationFormat(List<Result> results) {
                 out.printf("Offsets left out because %s:%n  %s%n", reason.text(), abridged(ranges)));
         failures.forEach((failure, partitions) ->
                 out.printf("Could not verify %s:%n  %s%n", abridged(partitions), Escapes.line(failure)));
+        List<String> overtaken = results.stream()
+                .filter(result -> result.promoted() && result.lacking() > 0)
+                .map(result -> result.partition().toString())
+                .toList();
+        if (!overtaken.isEmpty()) {
+            out.printf(
+                    "The source has more records than these promoted partitions, which the link no longer copies:%n  %s%n"
+                            + "  Move the source's producers, or see \"Move again after a return\" in docs/operate/mirroring.md.%n",
+                    abridged(overtaken));
+        }
+        if (!notCopied.isEmpty()) {
+            out.printf(
+                    "The link does not copy these topics; `flotilla mirror status` says why:%n  %s%n",
+                    Escapes.line(abridged(notCopied.stream().map(Notice::name).toList())));
+        }
         out.println(summary());
+    }
+
+    private String verdict() {
+        long lacking = results.stream().mapToLong(Result::lacking).sum();
+        if (differing() > 0) {
+            return "differences in " + differing();
+        }
+        String compared = records() == 0 ? "nothing to compare" : "these match";
+        if (lacking > 0) {
+            return compared + ", but this cluster lacks " + Amounts.count(lacking, "offset") + " of the source";
+        }
+        if (!notCopied.isEmpty()) {
+            return compared + ", but the link leaves out " + Amounts.count(notCopied.size(), "topic");
+        }
+        return records() == 0 || !isOk() ? compared : "no difference";
+    }
+
+    private long records() {
+        return comparisons().stream().mapToLong(Comparison::records).sum();
     }
 
     private String summary() {
@@ -57,13 +99,9 @@ record VerificationFormat(List<Result> results) {
         int failed = results.size() - comparisons.size();
         return "Compared %s in %s: %s.%s%s"
                 .formatted(
-                        Amounts.count(
-                                comparisons.stream()
-                                        .mapToLong(Comparison::records)
-                                        .sum(),
-                                "record"),
+                        Amounts.count(records(), "record"),
                         Amounts.count(comparisons.size(), "partition"),
-                        differing() == 0 ? "no difference" : "differences in " + differing(),
+                        verdict(),
                         compacted == 0 ? "" : " In compacted topics, only one side has " + compacted + " more.",
                         failed == 0 ? "" : " Could not verify " + Amounts.count(failed, "partition") + ".");
     }
@@ -79,6 +117,7 @@ record VerificationFormat(List<Result> results) {
         return Json.object(
                 "link", link,
                 "ok", isOk(),
+                "notCopied", notCopied.stream().map(Notice::name).toList(),
                 "partitions", results.stream().map(VerificationFormat::toJson).toList());
     }
 
@@ -92,6 +131,7 @@ record VerificationFormat(List<Result> results) {
             json.put("start", comparison.start());
             json.put("end", comparison.end());
             json.put("records", comparison.records());
+            json.put("lacking", result.lacking());
             json.put("compacted", comparison.compacted());
             json.put(
                     "differences",

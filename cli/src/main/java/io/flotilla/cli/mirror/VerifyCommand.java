@@ -7,10 +7,10 @@ import io.flotilla.cli.output.ProgressLine;
 import io.flotilla.cli.output.Terminal;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorTopic;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.mirror.verify.MirrorVerification;
-import io.flotilla.client.mirror.verify.MirrorVerification.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "verify",
         description = {
             "Compare the mirrors with their source, record by record.",
-            "The brokers read both sides; with --source, this command does. Exits with 1 if a record differs or a partition cannot be read."
+            "The brokers read both sides; with --source, this command does. Exits with 1 if a record differs, a partition cannot be read, or the source has more than a promoted topic."
         })
 final class VerifyCommand implements Callable<Integer> {
     @Spec
@@ -48,7 +48,7 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        VerificationFormat report = new VerificationFormat(verify(source.topics()));
+        VerificationFormat report = verify(source.topics());
         if (json) {
             spec.commandLine().getOut().println(Json.of(report.toJson(link)));
         } else {
@@ -57,13 +57,13 @@ final class VerifyCommand implements Callable<Integer> {
         return report.isOk() ? 0 : 1;
     }
 
-    private List<Result> verify(Predicate<String> selected) {
+    private VerificationFormat verify(Predicate<String> selected) {
         long start = System.nanoTime();
         try (KafkaClient direct = source.isGiven() ? source.connect() : null;
                 KafkaClient client = cluster.connect();
                 ProgressLine line = new ProgressLine(spec.commandLine().getErr(), Terminal.shows("stderr"))) {
-            List<MirrorTopic> topics = new Mirrors(client)
-                    .status().link(link).topics().stream()
+            MirrorLink status = new Mirrors(client).status().link(link);
+            List<MirrorTopic> topics = status.topics().stream()
                             .filter(topic -> selected.test(topic.name()))
                             .toList();
             if (topics.isEmpty()) {
@@ -77,7 +77,11 @@ final class VerifyCommand implements Callable<Integer> {
                 }
             };
             client.setTimeoutMs(SourceOption.TIMEOUT_MS);
-            return new MirrorVerification(client, direct, link, progress).run(topics);
+            return new VerificationFormat(
+                    new MirrorVerification(client, direct, link, progress).run(topics),
+                    status.topicsWithoutMirror().stream()
+                            .filter(notice -> selected.test(notice.name()))
+                            .toList());
         }
     }
 }

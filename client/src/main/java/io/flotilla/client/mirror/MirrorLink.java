@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,14 @@ public record MirrorLink(
     /** Returns what the link does not copy. */
     public List<Notice> omissions() {
         return notices.stream().filter(notice -> !isWait(notice)).toList();
+    }
+
+    /** Returns the {@link #omissions} of whole topics. */
+    public List<Notice> topicsWithoutMirror() {
+        Set<String> mirrors = topics.stream().map(MirrorTopic::name).collect(Collectors.toSet());
+        return notices.stream()
+                .filter(notice -> notice.kind().equals("topic") && !mirrors.contains(notice.name()))
+                .toList();
     }
 
     /** Returns why the source is not up to date during a trial. */

@@ -6,7 +6,6 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import io.flotilla.wire.message.ApiVersionsRequest;
@@ -24,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class Mirrors {
     private static final String FORMAT_FEATURE = "flotilla.version";
     private static final DescribeMirrorsRequest ALL_LINKS = new DescribeMirrorsRequest(null);
+    private static final ApiVersionsRequest VERSIONS = ApiVersionsRequest.builder()
+            .clientSoftwareName("flotilla")
+            .clientSoftwareVersion("1")
+            .build();
 
     private final KafkaClient client;
 
@@ -80,8 +83,8 @@ public final class Mirrors {
     /** Changes a link, or with {@code dryRun} only checks the change. The response names the topics concerned. */
     public AlterMirrorResponse alter(String link, Action action, Selection selection, boolean dryRun) {
         requireSupport();
-        if (action == Action.END_TRIAL && !client.retrying(() -> client.offersVersion(ApiKey.REPORT_RETURN, 0))) {
-            throw ClientException.fatal("the brokers are Flotilla 0.5.0 or older, and watch no trial");
+        if (action == Action.END_TRIAL) {
+            client.retry(this::requireTrials);
         }
         AlterMirrorRequest request = new AlterMirrorRequest(
                 link,
@@ -171,11 +174,17 @@ public final class Mirrors {
 
     /** Returns why this cluster cannot mirror, if it cannot. An older broker would just close the connection. */
     public Optional<String> obstacle() {
-        ApiVersionsRequest request = ApiVersionsRequest.builder()
-                .clientSoftwareName("flotilla")
-                .clientSoftwareVersion("1")
-                .build();
-        return obstacle(client.retrying(() -> client.call(request)));
+        return obstacle(client.retrying(() -> client.call(VERSIONS)));
+    }
+
+    /** Asks once. An older broker would close the connection on a report. */
+    void requireTrials() {
+        if (client.call(VERSIONS).finalizedFeatures().stream()
+                .noneMatch(feature -> feature.name().equals(FORMAT_FEATURE)
+                        && FormatGate.RETURN_STATUS.isOpenAt(feature.maxVersionLevel()))) {
+            throw ClientException.fatal("the cluster watches trials only from %s %d on; see docs/operate/upgrades.md"
+                    .formatted(FORMAT_FEATURE, FormatGate.RETURN_STATUS.since()));
+        }
     }
 
     static Optional<String> obstacle(ApiVersionsResponse broker) {

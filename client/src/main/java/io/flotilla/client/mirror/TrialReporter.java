@@ -2,7 +2,6 @@ package io.flotilla.client.mirror;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.ReportReturnRequest;
 import io.flotilla.wire.message.ReportReturnResponse;
 import io.flotilla.wire.message.ReturnEvent;
@@ -160,16 +159,13 @@ public final class TrialReporter implements AutoCloseable {
                 warn("cannot report to the cluster, so status, health and alerts do not say when Kafka falls behind,"
                         + " and the link copies a new topic back if you delete it here: " + e.getMessage());
             }
-            // It may have been upgraded or replaced by the next report.
             client.switchBroker();
             return Optional.empty();
         }
     }
 
     private ReportReturnResponse call(ReturnEvent event) {
-        if (!client.offersVersion(ApiKey.REPORT_RETURN, 0)) {
-            throw ClientException.fatal("the brokers are Flotilla 0.5.0 or older");
-        }
+        new Mirrors(client).requireTrials();
         ReportReturnResponse response = client.call(new ReportReturnRequest(
                 link,
                 event.code(),

@@ -69,6 +69,10 @@ final class FixtureTest {
             if (hasFormat6) {
                 assertFormat6Served(formatVersion, clients, cluster.data(1));
             }
+            if (FormatGate.RETURN_STATUS.isOpenAt(formatVersion)) {
+                mirrors.assertTrial();
+                MirrorFixture.assertTrialStored(cluster.data(1));
+            }
             assertThat(clients.formatVersion(1)).isEqualTo(Feature.FORMAT.highest());
             assertThat(clients.produce(new TopicPartition("codec-lz4", 0), "new")
                             .get(0)

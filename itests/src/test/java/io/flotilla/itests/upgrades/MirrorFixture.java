@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flotilla.broker.group.classic.GroupRecords;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.itests.harness.Account;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
@@ -19,6 +20,8 @@ import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterMirrorLinkRecord;
 import io.flotilla.wire.message.ClusterMirrorTopicRecord;
 import io.flotilla.wire.message.Message;
+import io.flotilla.wire.message.ReportReturnRequest;
+import io.flotilla.wire.message.ReturnEvent;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -56,6 +59,9 @@ final class MirrorFixture {
     private static final String RETIRED = "feature-mirror-retired";
     private static final String ORPHAN = "feature-orphan";
     private static final String HELD = "feature-held-mirror";
+    private static final String TRIED = "feature-trial-promoted";
+    private static final String OWN = "feature-trial-own";
+    private static final String BLOCKED = "a stray producer";
     private static final String OFFSETS_TOPIC = "__consumer_offsets";
     private static final String GROUP = "mirrored";
     private static final String[] VALUES = Clients.numbered("copied ", 5);
@@ -82,6 +88,7 @@ final class MirrorFixture {
         Map<String, String> properties = new HashMap<>(user.linkProperties("old"));
         properties.putAll(user.linkProperties("gone"));
         properties.putAll(user.linkProperties("held"));
+        properties.putAll(user.linkProperties("trial"));
         properties.put("mirror.sync.interval.ms", "200");
         properties.put("mirror.promotion.quiet.ms", "200");
         return properties;
@@ -90,7 +97,7 @@ final class MirrorFixture {
     /** Writes what the metadata snapshot will hold. */
     void writeFirstHalf(SaslBroker source) throws Exception {
         Clients there = source.clients("SCRAM-SHA-512", "admin", SaslBroker.PASSWORD);
-        List<String> topics = List.of(COPYING, STOPPED, PROMOTED, RETIRED, ORPHAN, HELD);
+        List<String> topics = List.of(COPYING, STOPPED, PROMOTED, RETIRED, ORPHAN, HELD, TRIED);
         try (Admin admin = there.admin()) {
             for (String topic : topics) {
                 get(admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("retention.ms", "-1"))))
@@ -105,6 +112,7 @@ final class MirrorFixture {
         cli.out("mirror create old --acls --groups " + GROUP + " --topics " + TOPICS);
         cli.out("mirror create gone --topics " + ORPHAN);
         cli.out("mirror create held --topics " + HELD);
+        cli.out("mirror create trial --topics feature-trial-.*");
         for (String topic : topics) {
             Await.untilAsserted(
                     () -> assertThat(Clients.values(clients.consumeAll(topic))).contains(VALUES[4]));
@@ -118,6 +126,7 @@ final class MirrorFixture {
     void writeSecondHalf(SaslBroker source) throws Exception {
         cli.out("mirror update old --rate " + RATE);
         cli.out("mirror delete gone");
+        startTrial();
         cli.out("mirror promote held --yes --hold");
         // From format version 5 on, these store a handover and the flag.
         cli.out("group seek moved --create consumer --to-end --topic " + COPYING);
@@ -127,6 +136,16 @@ final class MirrorFixture {
         source.createTopic(STOPPED);
         Await.untilAsserted(() ->
                 assertThat(partition("old", STOPPED).get("cause").asText()).isEqualTo("source-recreated"));
+    }
+
+    private void startTrial() {
+        cli.out("mirror promote trial --yes");
+        cli.out("topic create " + OWN + " --partitions 1");
+        try (KafkaClient client = KafkaClient.connect(clients.bootstrap(), 15_000)) {
+            ReportReturnRequest report =
+                    new ReportReturnRequest("trial", ReturnEvent.STARTED.code(), List.of(OWN), 0, BLOCKED, null);
+            assertThat(client.call(report).followed()).isTrue();
+        }
     }
 
     /** Fails unless the broker serves all that was written. */
@@ -159,6 +178,12 @@ final class MirrorFixture {
     void assertHeld() {
         Await.untilAsserted(
                 () -> assertThat(cli.run("mirror status held").output()).containsPattern(HELD + " +draining"));
+    }
+
+    /** From format version 7 on. */
+    void assertTrial() {
+        Await.untilAsserted(
+                () -> assertThat(cli.run("mirror status trial").output()).contains("blocked: " + BLOCKED));
     }
 
     private void assertOffsets() throws Exception {
@@ -222,6 +247,12 @@ final class MirrorFixture {
     /** The same for a held promotion, from format version 6 on. */
     static void assertHoldStored(Path data) throws IOException {
         assertThat(topicRecords(data)).anyMatch(ClusterMirrorTopicRecord::held);
+    }
+
+    /** The same for a topic that a return took to the source, from format version 7 on. */
+    static void assertTrialStored(Path data) throws IOException {
+        assertThat(StoredLog.metadata(data, ClusterMirrorLinkRecord.builder().build(), ClusterMirrorLinkRecord::read))
+                .anyMatch(link -> link.followed() && link.retiredTopics().contains(OWN));
     }
 
     private static List<ClusterMirrorTopicRecord> topicRecords(Path data) throws IOException {

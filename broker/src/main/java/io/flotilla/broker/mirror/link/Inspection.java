@@ -8,6 +8,7 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.MirroredSettings;
@@ -49,7 +50,10 @@ final class Inspection {
     private final @Nullable MirrorLink existing;
     private final List<MirrorTopic> adopted = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    /** The source's copied groups that have offsets in a matching topic. */
     private final List<String> groupsWithOffsets = new ArrayList<>();
+
+    private final List<String> movedBefore = new ArrayList<>();
 
     /** @param topics the source's that match */
     record Result(String sourceClusterId, List<String> topics, List<MirrorTopic> adopted, List<String> warnings) {}
@@ -100,6 +104,7 @@ final class Inspection {
                 .thenCompose(theirs -> Futures.inChunks(
                                 topics, 100, chunk -> Futures.gather(chunk, name -> checkName(source, name, theirs)))
                         .thenCompose(nothing -> checkOldGroups(source, topics, theirs)))
+                .thenRun(this::adviseSecondMove)
                 .thenApply(nothing -> new Result(source.clusterId(), topics, adopted, warnings)));
     }
 
@@ -161,12 +166,17 @@ final class Inspection {
             return Futures.done();
         }
         return SourceGroups.read(services, link, pattern, source).thenCompose(groups -> {
-            groupsWithOffsets.addAll(groups.commits.keySet());
+            Set<String> matching = Set.copyOf(topics);
+            groups.commits.forEach((id, commits) -> {
+                if (commits.stream().anyMatch(commit -> matching.contains(commit.topic()))) {
+                    groupsWithOffsets.add(id);
+                }
+            });
             if (request.groups() != null) {
                 checkOffsets(source, pattern, groups);
             }
             // First, so that the limit on warnings never hides it.
-            MissingTopics.describe(image, link, topicPattern, Set.copyOf(topics), groups.topics(source))
+            MissingTopics.describe(image, link, topicPattern, matching, groups.topics(source))
                     .ifPresent(missing -> warnings.add(0, "The " + missing));
             return SourceGroupSettings.read(services, link, pattern, source.cluster(), groups)
                     .thenAccept(settings ->
@@ -174,12 +184,12 @@ final class Inspection {
         });
     }
 
-    /** A former primary still has its groups, and a link overwrites no group that this cluster has used. */
+    /** A former primary, or a cluster that was tried before, still has its groups, and a link overwrites no group that this cluster has used. */
     private CompletableFuture<Void> checkOldGroups(SourceView source, List<String> topics, MirrorPartitions theirs) {
         boolean mirrorsBack = topics.stream()
                 .map(name -> theirs.topic(source.topic(name).id()))
                 .anyMatch(topic -> topic != null && topic.sourceClusterId().equals(image.clusterId()));
-        if (!mirrorsBack) {
+        if (!mirrorsBack && (existing != null || image.topic(TopicNames.CONSUMER_OFFSETS) == null)) {
             return Futures.done();
         }
         return LocalGroups.probe(services, groupsWithOffsets).thenAccept(answers -> {
@@ -191,7 +201,7 @@ final class Inspection {
                 warnings.add(
                         0,
                         "These groups keep their old offsets here, and would repeat records: " + GroupTopics.some(kept)
-                                + "; run `flotilla group delete` for each here, so that the link copies its offsets");
+                                + "; for each that now runs at the source, run `flotilla group delete` here, so that the link copies its offsets");
             }
         });
     }
@@ -254,6 +264,11 @@ final class Inspection {
                             reason -> warn("Topic " + name + " cannot mirror back: " + reason),
                             () -> adopted.add(candidate.get())));
         }
+        if (existing == null && hasMovedBefore(name)) {
+            movedBefore.add(name);
+            warn("Topic " + name + " is not copied: it belongs to an earlier move through link " + link);
+            return Futures.done();
+        }
         String obstacle = TopicSync.isOwn(image, link, name)
                 ? null
                 : TopicSync.obstacle(
@@ -262,6 +277,27 @@ final class Inspection {
             warn("Topic " + name + " is not copied: " + obstacle);
         }
         return Futures.done();
+    }
+
+    /** Whether a link of this name has promoted the topic, or a return has taken it to the source. */
+    private boolean hasMovedBefore(String name) {
+        MirrorLink known = image.mirrors().link(link);
+        if (TopicSync.isOwn(image, link, name)) {
+            return !image.mirrors().topic(image.topic(name).id()).stage().copies();
+        }
+        return known != null && known.retiredTopics().contains(name);
+    }
+
+    /** The link goes first, because it would remember the deleted topics and not copy them. */
+    private void adviseSecondMove() {
+        if (!movedBefore.isEmpty()) {
+            warnings.add(
+                    0,
+                    "The link copies nothing of " + GroupTopics.some(movedBefore)
+                            + ". If their applications have gone back to the source, run here, in this order: `flotilla mirror delete "
+                            + link + "`, `flotilla topic delete` for each of these topics, `flotilla group delete`"
+                            + " for each of their groups, and this command again");
+        }
     }
 
     /** A missing right refuses the request. Other failures pass, so they only warn. */

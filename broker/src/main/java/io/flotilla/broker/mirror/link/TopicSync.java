@@ -30,9 +30,6 @@ final class TopicSync {
     /** So that other commands get their turn on the controller. */
     private static final int TOPICS_AT_A_TIME = 50;
 
-    static final String RETIRED =
-            "it was deleted here after a promotion; to copy it from the source, delete the link and create it again";
-
     private final Round round;
     private final LinkServices services;
     private final MirrorLink link;
@@ -76,7 +73,7 @@ final class TopicSync {
             List<String> missing = new ArrayList<>();
             for (String name : unclaimed) {
                 String obstacle = link.retiredTopics().contains(name)
-                        ? RETIRED
+                        ? "it was promoted or created here, and then deleted; to copy the source's, delete the link and create it again"
                         : obstacle(
                                 round.image(),
                                 name,

@@ -16,6 +16,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.ReturnProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,6 +71,10 @@ final class GroupChecks {
         for (ListGroupsResponse.Group group : response.groups()) {
             String id = group.groupId();
             ids.add(id);
+            if (ReturnProgress.isKeptIn(id)) {
+                checkReturned(broker, id);
+                continue;
+            }
             if (!selected.groups().test(id)) {
                 continue;
             }
@@ -99,6 +104,25 @@ final class GroupChecks {
                 source.unread("groups", Operation.DESCRIBE.onGroup("*"), "broker " + broker, e);
             }
         }
+    }
+
+    /** {@code mirror return} keeps offsets in this group for each topic that it has brought back. */
+    private void checkReturned(int broker, String group) {
+        TopicDirectory directory = new TopicDirectory(source.cluster().topics());
+        source
+                .read("groups", Operation.DESCRIBE.onGroup("*"), "broker " + broker, () -> new CommittedOffsets(
+                                source.client(), broker)
+                        .topics(List.of(group), directory))
+                .stream()
+                .flatMap(topics -> topics.getOrDefault(group, Set.of()).stream())
+                .filter(selected.topics())
+                .sorted()
+                .forEach(topic -> findings.add(
+                        Level.WARNING,
+                        "returned-topic",
+                        "These topics came back with `mirror return`. A link does not copy them while Flotilla still has them.",
+                        "Once their applications run on the source, delete in Flotilla first the old link, and then these topics and their groups.",
+                        topic));
     }
 
     private void readOffsets(int broker, List<String> groups) {

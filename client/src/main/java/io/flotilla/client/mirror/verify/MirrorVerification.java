@@ -10,6 +10,9 @@ import io.flotilla.wire.message.DigestMirrorResponse;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the mirrors of a link with their source, one partition after the other. Used once, by one thread. */
@@ -18,6 +21,7 @@ public final class MirrorVerification {
     static final int MAX_GAPS = 250_000;
 
     private static final long COPY_WAIT_MS = 3_000;
+    private static final long POLL_MS = 100;
 
     /** A source that is away, or refuses the login, must not be tried for every partition. */
     private static final int MAX_UNREACHABLE_IN_A_ROW = 3;
@@ -32,11 +36,22 @@ public final class MirrorVerification {
     private long records;
     private int unreachable;
 
-    /** Has either a comparison, or the reason why there is none. */
+    /**
+     * Has either a comparison, or the reason why there is none.
+     *
+     * @param promoted whether the copy has ended
+     * @param lacking how many offsets the source had beyond the end of the partition here
+     */
     public record Result(
             TopicPartition partition,
             @Nullable Comparison comparison,
-            @Nullable String failure) {}
+            @Nullable String failure,
+            boolean promoted,
+            long lacking) {
+        static Result failed(TopicPartition partition, @Nullable String failure) {
+            return new Result(partition, null, failure, false, 0);
+        }
+    }
 
     /** Takes how far the work is, from 0 to 1, the current partition, and the number of records so far. */
     public interface Progress {
@@ -63,24 +78,49 @@ public final class MirrorVerification {
                 results.add(attempt(new TopicPartition(topic.name(), i), promoted));
             }
         }
-        return results;
+        // A copy that is in use is always moments behind, so all partitions share some time to arrive.
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(COPY_WAIT_MS);
+        return results.stream().map(result -> withLack(result, deadlineNanos)).toList();
+    }
+
+    private Result withLack(Result result, long deadlineNanos) {
+        Comparison comparison = result.comparison();
+        Optional<Comparison.LeftOut> beyond = Stream.ofNullable(comparison)
+                .flatMap(each -> each.leftOut().stream())
+                .filter(range -> range.reason() == Comparison.Reason.NOT_COPIED)
+                .findFirst();
+        if (beyond.isEmpty()) {
+            return result;
+        }
+        Side here = new LeaderDigests(cluster, link, result.partition()).side(false);
+        try {
+            while (true) {
+                long lacking = Math.max(0, beyond.get().end() - Math.max(beyond.get().start(), here.bounds().highWatermark()));
+                if (lacking == 0 || result.promoted() || System.nanoTime() - deadlineNanos > 0) {
+                    return new Result(result.partition(), comparison, null, result.promoted(), lacking);
+                }
+                KafkaClient.pause(POLL_MS);
+            }
+        } catch (ClientException e) {
+            return Result.failed(result.partition(), e.getMessage());
+        }
     }
 
     private Result attempt(TopicPartition partition, boolean promoted) {
         if (unreachable >= MAX_UNREACHABLE_IN_A_ROW) {
-            return new Result(
-                    partition, null, "not tried, because " + unreachable + " partitions in a row could not be reached");
+            return Result.failed(
+                    partition, "not tried, because " + unreachable + " partitions in a row could not be reached");
         }
         long startNanos = System.nanoTime();
         try {
             Comparison comparison = compare(partition, promoted);
             records += comparison.records();
             unreachable = 0;
-            return new Result(partition, comparison, null);
+            return new Result(partition, comparison, null, promoted, 0);
         } catch (ClientException e) {
             boolean timedOut = e.retriable() && System.nanoTime() - startNanos >= cluster.timeoutMs() * 1_000_000L;
             unreachable = timedOut || e.error() == ErrorCode.INVALID_CONFIG ? unreachable + 1 : 0;
-            return new Result(partition, null, e.getMessage());
+            return Result.failed(partition, e.getMessage());
         }
     }
 
