@@ -64,8 +64,8 @@ final class VerifyCommand implements Callable<Integer> {
                 ProgressLine line = new ProgressLine(spec.commandLine().getErr(), Terminal.shows("stderr"))) {
             MirrorLink status = new Mirrors(client).status().link(link);
             List<MirrorTopic> topics = status.topics().stream()
-                            .filter(topic -> selected.test(topic.name()))
-                            .toList();
+                    .filter(topic -> selected.test(topic.name()))
+                    .toList();
             if (topics.isEmpty()) {
                 throw new CommandException(
                         "link %1$s has no such topic; `flotilla mirror status %1$s` lists its topics".formatted(link));

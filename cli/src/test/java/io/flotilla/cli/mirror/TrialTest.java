@@ -213,8 +213,8 @@ class TrialTest extends CommandFixture {
 
     private void awaitRecords(String topic, int count) {
         Await.until(topic + " is copied", () -> link().partitions()
-                .anyMatch(partition ->
-                        partition.id().topic().equals(topic) && Objects.equals(partition.copiedOffset(), (long) count)));
+                .anyMatch(partition -> partition.id().topic().equals(topic)
+                        && Objects.equals(partition.copiedOffset(), (long) count)));
     }
 
     private void create(OneBroker cluster, String topic, int records) throws Exception {

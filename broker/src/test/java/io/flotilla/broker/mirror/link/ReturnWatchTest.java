@@ -45,7 +45,9 @@ class ReturnWatchTest {
     void aNewLeaderKeepsTheStoredProblemUntilTheCommandReports() {
         watch.take(report().blocked("orders-0: expired").build(), 0);
         ReturnWatch second = new ReturnWatch(watch.problem(0), at(100));
-        assertThat(second.problem(at(100))).contains("blocked: orders-0: expired").doesNotContain("has stopped");
+        assertThat(second.problem(at(100)))
+                .contains("blocked: orders-0: expired")
+                .doesNotContain("has stopped");
         String stopped = second.problem(at(131));
         assertThat(stopped).contains("has stopped", "orders-0: expired");
 

@@ -95,7 +95,10 @@ public final class MirrorVerification {
         Side here = new LeaderDigests(cluster, link, result.partition()).side(false);
         try {
             while (true) {
-                long lacking = Math.max(0, beyond.get().end() - Math.max(beyond.get().start(), here.bounds().highWatermark()));
+                long lacking = Math.max(
+                        0,
+                        beyond.get().end()
+                                - Math.max(beyond.get().start(), here.bounds().highWatermark()));
                 if (lacking == 0 || result.promoted() || System.nanoTime() - deadlineNanos > 0) {
                     return new Result(result.partition(), comparison, null, result.promoted(), lacking);
                 }
