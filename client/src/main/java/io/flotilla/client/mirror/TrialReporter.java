@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -41,11 +42,10 @@ public final class TrialReporter implements AutoCloseable {
     private final Set<String> knownTopics = new HashSet<>();
     private boolean started;
 
-    // Guarded by this, like the client.
+    // Of the timer's thread, like the client.
     private final Set<String> unsentTopics = new TreeSet<>();
     private final Set<String> warned = new HashSet<>();
     private boolean announced;
-    private boolean closed;
 
     private volatile long currentNanos = System.nanoTime();
     private volatile @Nullable String blocked;
@@ -65,10 +65,10 @@ public final class TrialReporter implements AutoCloseable {
     public void returning(Collection<String> topics) {
         List<String> added = topics.stream().filter(knownTopics::add).toList();
         if (!added.isEmpty()) {
-            synchronized (this) {
+            await(() -> {
                 unsentTopics.addAll(added);
                 send(ReturnEvent.OWN_TOPICS);
-            }
+            });
         }
     }
 
@@ -77,7 +77,7 @@ public final class TrialReporter implements AutoCloseable {
     public void start() {
         if (!started) {
             started = true;
-            heartbeat();
+            await(this::heartbeat);
             timer.scheduleWithFixedDelay(this::heartbeat, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
         }
     }
@@ -102,7 +102,11 @@ public final class TrialReporter implements AutoCloseable {
     }
 
     /** Ends the trial after a return without problems, unless that left out promoted topics. */
-    public synchronized void finish(Collection<String> returned) {
+    public void finish(Collection<String> returned) {
+        await(() -> endTrial(returned));
+    }
+
+    private void endTrial(Collection<String> returned) {
         Optional<MirrorLink> status;
         try {
             status = new Mirrors(client).status().find(link);
@@ -126,19 +130,21 @@ public final class TrialReporter implements AutoCloseable {
 
     /** Sends a last report, so that the cluster can say why the command stopped. */
     @Override
-    public synchronized void close() {
-        timer.shutdown();
-        if (announced && (blocked != null || failure != null)) {
-            send(ReturnEvent.RUNNING);
-        }
-        closed = true;
-        client.close();
+    public void close() {
+        await(() -> {
+            timer.shutdown();
+            if (announced && (blocked != null || failure != null)) {
+                send(ReturnEvent.RUNNING);
+            }
+            client.close();
+        });
     }
 
-    private synchronized void heartbeat() {
-        if (closed) {
-            return;
-        }
+    private void await(Runnable task) {
+        CompletableFuture.runAsync(task, timer).join();
+    }
+
+    private void heartbeat() {
         send(announced ? ReturnEvent.RUNNING : ReturnEvent.STARTED).ifPresent(response -> {
             announced = true;
             if (!response.followed()) {

@@ -283,7 +283,10 @@ final class Inspection {
     private boolean hasMovedBefore(String name) {
         MirrorLink known = image.mirrors().link(link);
         if (TopicSync.isOwn(image, link, name)) {
-            return !image.mirrors().topic(image.topic(name).id()).stage().copies();
+            return !Objects.requireNonNull(
+                            image.mirrors().topic(image.topic(name).id()))
+                    .stage()
+                    .copies();
         }
         return known != null && known.retiredTopics().contains(name);
     }

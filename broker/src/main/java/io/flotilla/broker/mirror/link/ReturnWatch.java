@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Judges one link's way back by the reports of {@code mirror return --follow}, while this broker leads the metadata. Times are
- * monotonic nanoseconds. Thread-safe.
+ * monotonic nanoseconds. On the metadata loop.
  */
 final class ReturnWatch {
     /** Six of the command's reports, and longer than an election. */
@@ -19,44 +19,46 @@ final class ReturnWatch {
     private static final String STOPPED =
             "`mirror return --follow` has stopped, or cannot reach this cluster, so Kafka falls behind";
 
-    /** As of {@link #heardNanos}. */
-    private @Nullable String problem;
+    /** @param failure why the command's last attempt failed; alone it is no problem, because the command retries */
+    private record Heard(
+            long nanos, @Nullable String problem, @Nullable String failure) {}
 
-    /** Why the command's last attempt failed. Alone it is no problem, because the command retries. */
-    private @Nullable String failure;
-
-    private long heardNanos;
+    private volatile Heard last;
     private long storedNanos;
 
     /** @param stored the problem that an earlier leader found; it holds until the command reports */
     ReturnWatch(@Nullable String stored, long nowNanos) {
-        this.problem = stored;
-        this.heardNanos = nowNanos;
+        this.last = new Heard(nowNanos, stored, null);
         this.storedNanos = nowNanos - MIN_STORE_INTERVAL_NANOS;
     }
 
-    synchronized void take(ReportReturnRequest report, long nowNanos) {
-        heardNanos = nowNanos;
-        failure = report.failure() == null ? null : "the last attempt failed: " + clipped(report.failure());
-        problem = report.blocked() == null ? null : "the way back to Kafka is blocked: " + clipped(report.blocked());
-        if (problem == null && report.behindMs() > TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS)) {
+    void take(ReportReturnRequest report, long nowNanos) {
+        String failure = report.failure() == null ? null : "the last attempt failed: " + clipped(report.failure());
+        String problem = null;
+        if (report.blocked() != null) {
+            problem = "the way back to Kafka is blocked: " + clipped(report.blocked());
+        } else if (report.behindMs() > TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS)) {
             problem = "Kafka is more than " + PATIENCE_SECONDS + " s behind; "
                     + (failure == null ? "`mirror return --follow` is still copying" : failure);
         }
+        last = new Heard(nowNanos, problem, failure);
     }
 
-    /** Returns why Kafka is not up to date; null if it is. */
-    synchronized @Nullable String problem(long nowNanos) {
-        if (nowNanos - heardNanos <= TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)
+    /** Returns why Kafka is not up to date; null if it is. Any thread. */
+    @Nullable
+    String problem(long nowNanos) {
+        Heard heard = last;
+        String problem = heard.problem();
+        if (nowNanos - heard.nanos() <= TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)
                 || (problem != null && problem.startsWith(STOPPED))) {
             return problem;
         }
-        String last = problem == null ? failure : problem;
-        return last == null ? STOPPED : STOPPED + "; before that, " + last;
+        String before = problem == null ? heard.failure() : problem;
+        return before == null ? STOPPED : STOPPED + "; before that, " + before;
     }
 
     /** Whether the caller may store a changed problem now. Counts as doing so. */
-    synchronized boolean tryStore(long nowNanos) {
+    boolean tryStore(long nowNanos) {
         if (nowNanos - storedNanos < MIN_STORE_INTERVAL_NANOS) {
             return false;
         }
