@@ -149,7 +149,7 @@ final class CopiedOffsets {
                                 || image.mirrors().link(mirror.link()) != null));
     }
 
-    private boolean isUsedHere(String groupId) {
+    boolean isUsedHere(String groupId) {
         Group group = groups.get(groupId);
         return ids.typeOf(groupId) != null || (group != null && isUsedHere(group));
     }

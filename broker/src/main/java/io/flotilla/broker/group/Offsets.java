@@ -249,7 +249,7 @@ final class Offsets {
         long lastUsedMs = hasMembers(group) || hasPending(group) || pauses.isRequested(groupId)
                 ? GroupActivity.IN_USE
                 : Math.max(emptySince(group), group.offsets.lastCommitMs());
-        return new GroupActivity(groupId, lastUsedMs, group.offsets.size());
+        return new GroupActivity(groupId, lastUsedMs, group.offsets.size(), !copied.isUsedHere(groupId));
     }
 
     /** Adds to a group's history when its last member left, and when it committed the topics that the caller may describe. */

@@ -1,12 +1,14 @@
 package io.flotilla.cli.mirror;
 
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.ProgressLine;
 import io.flotilla.cli.output.Terminal;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorTopic;
 import io.flotilla.client.mirror.Mirrors;
+import io.flotilla.client.mirror.TrialReporter;
 import io.flotilla.client.mirror.back.MirrorReturn;
 import io.flotilla.client.mirror.back.ReturnReport;
 import java.util.Set;
@@ -60,11 +62,13 @@ final class ReturnCommand implements Callable<Integer> {
         ReturnOutput output;
         try (KafkaClient kafka = source.connect();
                 KafkaClient client = cluster.connect();
-                ProgressLine line = new ProgressLine(spec.commandLine().getErr(), Terminal.shows("stderr"))) {
+                ProgressLine line = new ProgressLine(spec.commandLine().getErr(), Terminal.shows("stderr"));
+                TrialReporter trial =
+                        new TrialReporter(client, name, text -> line.note("warning: " + Escapes.line(text)))) {
             client.setTimeoutMs(SourceOption.TIMEOUT_MS);
             output = new ReturnOutput(name, spec.commandLine().getOut(), line, json);
             MirrorReturn back =
-                    new MirrorReturn(client, kafka, new MirrorReturn.Selection(name, topics(client)), output);
+                    new MirrorReturn(client, kafka, new MirrorReturn.Selection(name, topics(client)), trial, output);
             if (yes) {
                 report = follow ? back.follow(output::following) : back.finish();
             } else {

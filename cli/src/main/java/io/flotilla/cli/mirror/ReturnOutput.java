@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 /** What {@code mirror return} prints. For one thread. */
 final class ReturnOutput implements MirrorReturn.Listener {
     private static final String NEVER_TRAVELS =
-            "Users, ACLs, quotas, group settings, schemas and deletions of topics or records do not travel.";
+            "Users, ACLs, quotas, group settings and deletions of topics or records do not travel. Schemas travel only in topic _schemas.";
 
-    /** A follower shows progress only if its next report takes this long. */
+    /** A follower shows progress only once Kafka has been behind for this long. */
     private static final Duration BEHIND = Duration.ofSeconds(10);
 
     private final String link;
@@ -60,7 +60,9 @@ final class ReturnOutput implements MirrorReturn.Listener {
     }
 
     void following(ReturnReport report) {
-        nextProgress = Duration.ofNanos(System.nanoTime() - startNanos).plus(BEHIND);
+        if (report.behind() == 0) {
+            nextProgress = Duration.ofNanos(System.nanoTime() - startNanos).plus(BEHIND);
+        }
         if (json) {
             out.println(Json.line(toJson(report, positions(report))));
         } else {
@@ -159,12 +161,9 @@ final class ReturnOutput implements MirrorReturn.Listener {
     }
 
     private static Stream<String> findings(ReturnReport report) {
-        Stream<String> blocked = report.partitions().stream()
-                .filter(each -> each.problem() != null)
-                .map(each -> each.id() + " is blocked: " + each.problem());
         return Stream.concat(
                         report.warnings().stream().map(text -> "warning: " + text),
-                        Stream.concat(blocked, report.problems().stream()).map(text -> "problem: " + text))
+                        report.allProblems().stream().map(text -> "problem: " + text))
                 .map(Escapes::line);
     }
 
@@ -174,6 +173,8 @@ final class ReturnOutput implements MirrorReturn.Listener {
                 link,
                 "ok",
                 report.isOk(),
+                "offsetsBehind",
+                report.behind(),
                 "partitions",
                 partitions.rows(),
                 "groups",

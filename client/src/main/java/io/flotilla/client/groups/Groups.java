@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -77,9 +78,10 @@ public final class Groups {
     /**
      * How long each group without members has been unused.
      *
+     * @param copied those that a mirror link has copied, and that this cluster has not used; releases up to 0.5.0 name none
      * @param missingBrokers those that did not answer, as releases up to 0.3.0 do not
      */
-    public record IdleTimes(Map<String, Duration> byGroup, List<Integer> missingBrokers) {}
+    public record IdleTimes(Map<String, Duration> byGroup, Set<String> copied, List<Integer> missingBrokers) {}
 
     /** Asks each broker once. */
     public IdleTimes idleTimes() {
@@ -93,7 +95,11 @@ public final class Groups {
                 });
         Map<String, Duration> byGroup = new HashMap<>();
         idle.items().forEach(group -> byGroup.put(group.groupId(), Duration.ofMillis(group.idleMs())));
-        return new IdleTimes(byGroup, idle.missingBrokers());
+        Set<String> copied = idle.items().stream()
+                .filter(ListIdleGroupsResponse.Group::copied)
+                .map(ListIdleGroupsResponse.Group::groupId)
+                .collect(Collectors.toSet());
+        return new IdleTimes(byGroup, copied, idle.missingBrokers());
     }
 
     /** Describes all groups, ordered by id, with a few requests to each broker however many groups there are. */

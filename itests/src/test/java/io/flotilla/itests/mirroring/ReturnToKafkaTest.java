@@ -178,6 +178,8 @@ final class ReturnToKafkaTest extends ReturnScenarios {
                         .at("/partitions/0/fillers")
                         .asLong())
                 .isEqualTo(989);
+        assertThat(cli.out(command() + " --topics " + thinned.topic()))
+                .containsPattern("warning: topic " + thinned.topic() + " gets 989 fillers.*as records.*seek by time");
         assertThat(incomplete(command() + " --yes"))
                 .containsPattern(deleted + " is blocked: .*tombstone expired")
                 .contains("delete.retention.ms=1 does not travel");
@@ -201,10 +203,10 @@ final class ReturnToKafkaTest extends ReturnScenarios {
         assertThat(cli.json(command() + " --yes").findValuesAsText("state")).containsExactly("skipped", "returned");
 
         assertThat(offsetsOnKafka())
-                .isEqualTo(Map.of(drained, new OffsetAndMetadata(2), unread, new OffsetAndMetadata(4)));
+                .isEqualTo(Map.of(drained, new OffsetAndMetadata(2), unread, new OffsetAndMetadata(2)));
         assertThat(source.consumeAll(unread.topic()))
                 .extracting(ConsumerRecord::offset)
-                .containsExactly(0L, 1L, 4L);
+                .containsExactly(0L, 1L, 2L);
     }
 
     @Test

@@ -54,6 +54,7 @@ public final class RecordDigests {
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
     private final byte[] secret;
     private final int maxDecompressedBytes;
+    private final long shift;
     private long pageBytes;
 
     /** The digests of all records from the offset that was asked for up to {@code nextOffset}, in order. */
@@ -64,6 +65,12 @@ public final class RecordDigests {
      * @param maxDecompressedBytes the limit for one batch
      */
     public RecordDigests(byte[] secret, String scope, int maxDecompressedBytes) {
+        this(secret, scope, maxDecompressedBytes, 0);
+    }
+
+    /** @param shift gives the fields of a record the digests that they would have at an offset that is higher by this much */
+    public RecordDigests(byte[] secret, String scope, int maxDecompressedBytes, long shift) {
+        this.shift = shift;
         sha.update(secret);
         this.secret = Arrays.copyOf(sha.digest(scope.getBytes(StandardCharsets.UTF_8)), SECRET_BYTES);
         this.maxDecompressedBytes = maxDecompressedBytes;
@@ -143,16 +150,16 @@ public final class RecordDigests {
     }
 
     private Digest digest(Record record, int batchFlags) {
-        begin(Field.TIMESTAMP, record.offset());
+        begin(Field.TIMESTAMP, record.offset() + shift);
         update(record.timestamp());
         long timestamp = finish();
         begin(Field.KEY, 0);
         update(record.key());
         long key = finish();
-        begin(Field.VALUE, record.offset());
+        begin(Field.VALUE, record.offset() + shift);
         update(record.value());
         long value = finish();
-        begin(Field.HEADERS, record.offset());
+        begin(Field.HEADERS, record.offset() + shift);
         for (RecordHeader header : record.headers()) {
             update(Unpooled.wrappedBuffer(header.key().getBytes(StandardCharsets.UTF_8)));
             update(header.value());

@@ -43,7 +43,7 @@ public final class ListIdleGroupsHandler implements Handler<ListIdleGroupsReques
                         .filter(group ->
                                 seesAll || permissions.has(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()))
                         .map(group -> new ListIdleGroupsResponse.Group(
-                                group.groupId(), Math.max(0, now - group.lastUsedMs())))
+                                group.groupId(), Math.max(0, now - group.lastUsedMs()), group.isCopied()))
                         .toList())
                 .build());
     }

@@ -91,9 +91,10 @@ final class GroupSync {
             answers.stream()
                     .filter(answer -> !answer.group().offsets().isEmpty())
                     .forEach(answer -> answered(answer.group(), answer.error()));
-            answers.stream().filter(LocalGroups.Answer::ahead).forEach(answer -> reportAhead(answer, topics));
             source.commits.keySet().forEach(id -> MissingTopics.reportState(round, id, topics));
-            return reportMissing(topics);
+            return reportAhead(
+                            answers.stream().filter(LocalGroups.Answer::ahead).toList(), source, topics)
+                    .thenCompose(nothing -> reportMissing(topics));
         });
     }
 
@@ -103,6 +104,28 @@ final class GroupSync {
                 .filter(mirror -> commit.stable() && commit.partition() >= 0 && commit.partition() < ends.size())
                 .map(mirror -> new CopyGroupOffsetsRequest.Position(
                         mirror.topicId(), commit.partition(), Math.min(commit.offset(), ends.get(commit.partition()))));
+    }
+
+    /** Leaves out the groups whose offsets {@code mirror return} has committed. It claims them first, so claims that are read now cover them. */
+    private CompletableFuture<Void> reportAhead(
+            List<LocalGroups.Answer> ahead, SourceGroups source, GroupTopics topics) {
+        if (ahead.isEmpty()) {
+            return Futures.done();
+        }
+        return LateRecords.claims(round).thenAccept(claims -> ahead.stream()
+                .filter(answer -> !isReturned(answer, source, claims))
+                .forEach(answer -> reportAhead(answer, topics)));
+    }
+
+    private boolean isReturned(LocalGroups.Answer answer, SourceGroups source, Map<String, Map<Integer, Long>> claims) {
+        String id = answer.group().groupId();
+        return answer.isUsedHere()
+                && !source.isActive(id)
+                && !answer.group().offsets().isEmpty()
+                && source.commits.getOrDefault(id, List.of()).stream()
+                        .filter(commit -> round.followed().containsKey(commit.topic()))
+                        .allMatch(commit -> commit.offset()
+                                <= claims.getOrDefault(commit.topic(), Map.of()).getOrDefault(commit.partition(), -1L));
     }
 
     private void reportAhead(LocalGroups.Answer answer, GroupTopics topics) {

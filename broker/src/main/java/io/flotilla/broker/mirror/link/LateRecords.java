@@ -55,7 +55,7 @@ final class LateRecords {
     }
 
     /** Returns, by topic and partition, the offsets up to which {@code mirror return} writes to the source. */
-    private static CompletableFuture<Map<String, Map<Integer, Long>>> claims(Round round) {
+    static CompletableFuture<Map<String, Map<Integer, Long>>> claims(Round round) {
         String link = round.link().name();
         String group = ReturnProgress.id(link);
         return SourceGroups.read(round.services(), link, Pattern.quote(group), round.source())

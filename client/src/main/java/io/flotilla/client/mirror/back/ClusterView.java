@@ -3,12 +3,15 @@ package io.flotilla.client.mirror.back;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.Isolation;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.CommittedOffsets;
 import io.flotilla.client.topics.OffsetQuery;
 import io.flotilla.client.topics.TopicDirectory;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
@@ -17,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** One of the two clusters, with its leaders as of the last {@link #refresh}. Each call is one attempt. For one thread. */
@@ -50,61 +54,84 @@ final class ClusterView {
         return directory;
     }
 
-    /** Sends a request to each leader of the partitions, once. Throws unless all answer. */
+    /** Sends a request to each leader of the partitions, once. Reports the partitions whose leader is missing or does not answer. */
     <R extends ApiMessage> List<R> askLeaders(
-            Collection<TopicPartition> partitions,
+            Collection<ReturnPartition> partitions,
             int maxVersion,
             Function<List<TopicPartition>, ApiMessage> request,
-            Class<R> type) {
-        return List.copyOf(client.brokers()
-                .askLeaders(byLeader(partitions), maxVersion, request, type)
-                .requireAll()
-                .answers()
-                .values());
-    }
-
-    private Map<Integer, List<TopicPartition>> byLeader(Collection<TopicPartition> partitions) {
-        for (TopicPartition partition : partitions) {
-            if (directory.leader(partition) < 0) {
-                throw ClientException.network(partition + " has no leader in " + name);
+            Class<R> type,
+            BiConsumer<ReturnPartition, ClientException> failed) {
+        BrokerSurvey<R> survey = client.brokers()
+                .askLeaders(
+                        directory.byLeader(
+                                partitions.stream().map(each -> each.id).toList()),
+                        maxVersion,
+                        request,
+                        type);
+        survey.throwIf(failure -> !failure.retriable());
+        for (ReturnPartition partition : partitions) {
+            int leader = directory.leader(partition.id);
+            ClientException failure = survey.failures().get(leader);
+            if (leader < 0) {
+                failed.accept(partition, ClientException.network(partition.id + " has no leader in " + name));
+            } else if (failure != null) {
+                failed.accept(partition, failure.at(leader));
             }
         }
-        return directory.byLeader(partitions);
+        return List.copyOf(survey.answers().values());
     }
 
-    Map<TopicPartition, Long> starts(Collection<TopicPartition> partitions) {
-        return offsets(partitions, new OffsetQuery(Topics.EARLIEST, Isolation.READ_UNCOMMITTED));
+    Map<ReturnPartition, Long> starts(
+            Collection<ReturnPartition> partitions, BiConsumer<ReturnPartition, ClientException> failed) {
+        return offsets(partitions, new OffsetQuery(Topics.EARLIEST, Isolation.READ_UNCOMMITTED), failed);
     }
 
-    Map<TopicPartition, Long> stableEnds(Collection<TopicPartition> partitions) {
-        return offsets(partitions, new OffsetQuery(Topics.LATEST, Isolation.READ_COMMITTED));
+    /** Fails the partitions that get no answer. */
+    Map<ReturnPartition, Long> stableEnds(Collection<ReturnPartition> partitions) {
+        return offsets(partitions, new OffsetQuery(Topics.LATEST, Isolation.READ_COMMITTED), ReturnPartition::fail);
     }
 
-    Map<TopicPartition, Long> highWatermarks(Collection<TopicPartition> partitions) {
-        return offsets(partitions, new OffsetQuery(Topics.LATEST, Isolation.READ_UNCOMMITTED));
+    Map<ReturnPartition, Long> highWatermarks(
+            Collection<ReturnPartition> partitions, BiConsumer<ReturnPartition, ClientException> failed) {
+        return offsets(partitions, new OffsetQuery(Topics.LATEST, Isolation.READ_UNCOMMITTED), failed);
     }
 
-    /** Returns where the next records would land. Fails, retriably, while a high watermark hides an earlier write. */
-    Map<TopicPartition, Long> settledEnds(Collection<TopicPartition> partitions) {
-        Map<TopicPartition, Long> written =
-                offsets(partitions, new OffsetQuery(Topics.LATEST, Isolation.READ_UNCOMMITTED, DEBUGGER));
-        Map<TopicPartition, Long> replicated = highWatermarks(partitions);
-        written.forEach((partition, end) -> {
-            if (replicated.getOrDefault(partition, 0L) < end) {
-                throw ClientException.network(name + " is still replicating " + partition);
+    /** Returns where the next records would land. Stalls a partition whose high watermark hides an earlier write. */
+    Map<ReturnPartition, Long> settledEnds(Collection<ReturnPartition> partitions) {
+        Map<ReturnPartition, Long> written = offsets(
+                partitions,
+                new OffsetQuery(Topics.LATEST, Isolation.READ_UNCOMMITTED, DEBUGGER),
+                ReturnPartition::fail);
+        Map<ReturnPartition, Long> replicated = highWatermarks(written.keySet(), ReturnPartition::fail);
+        replicated.forEach((partition, end) -> {
+            if (end < written.getOrDefault(partition, 0L)) {
+                partition.fail(ClientException.network(name + " is still replicating " + partition.id));
             }
         });
         return replicated;
     }
 
-    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetQuery query) {
-        var responses =
-                query.ask(client, byLeader(partitions)).requireAll().answers().values();
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        OffsetQuery.byPartition(responses).forEach((partition, answer) -> {
-            ClientException.check(answer.errorCode(), "asking " + name + " for offsets of " + partition, null);
-            offsets.put(partition, answer.offset());
-        });
+    /** Leaves out the partitions that it reports as failed. */
+    private Map<ReturnPartition, Long> offsets(
+            Collection<ReturnPartition> partitions,
+            OffsetQuery query,
+            BiConsumer<ReturnPartition, ClientException> failed) {
+        var answers = OffsetQuery.byPartition(askLeaders(
+                partitions,
+                Short.MAX_VALUE,
+                led -> query.request(led, client.timeoutMs()),
+                ListOffsetsResponse.class,
+                failed));
+        Map<ReturnPartition, Long> offsets = new HashMap<>();
+        for (ReturnPartition partition : partitions) {
+            ListOffsetsResponse.Partition answer = answers.get(partition.id);
+            if (answer != null && answer.errorCode() == ErrorCode.NONE.code()) {
+                offsets.put(partition, answer.offset());
+            } else if (answer != null) {
+                String doing = "asking " + name + " for offsets of " + partition.id;
+                failed.accept(partition, ClientException.of(ErrorCode.of(answer.errorCode()), doing, null));
+            }
+        }
         return offsets;
     }
 

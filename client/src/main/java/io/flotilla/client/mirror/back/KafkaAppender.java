@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches and fillers to Kafka, and checks where each one lands. It never repeats a request: after an exception, only Kafka's end
+ * Appends batches and fillers to Kafka, and checks where each one lands. It never repeats a request: after a failure, only Kafka's end
  * says what arrived. For one thread.
  *
  * <p>A filler is a commit marker without a transaction. It goes straight to the leader, because a coordinator sends a marker again after
@@ -64,9 +64,8 @@ final class KafkaAppender {
 
     /** Blocks those of the partitions that have grown on Kafka. */
     void checkEnds(List<ReturnPartition> partitions) {
-        Map<TopicPartition, Long> ends =
-                kafka.highWatermarks(partitions.stream().map(each -> each.id).toList());
-        partitions.forEach(each -> expect(each, each.position, ends.getOrDefault(each.id, -1L)));
+        kafka.highWatermarks(partitions, ReturnPartition::fail)
+                .forEach((partition, end) -> expect(partition, partition.kafkaEnd(), end));
     }
 
     /** Writes each partition's next batch, and then its next fillers. Returns false if nothing was left. */
@@ -87,6 +86,14 @@ final class KafkaAppender {
                 .collect(Collectors.toMap(each -> each.partition.id, each -> each));
     }
 
+    /** Leaves out those that have failed meanwhile. */
+    private static List<ReturnPartition> partitions(Map<TopicPartition, PendingWrites> due) {
+        return due.values().stream()
+                .map(each -> each.partition)
+                .filter(ReturnPartition::isOpen)
+                .toList();
+    }
+
     private void produce(Map<TopicPartition, PendingWrites> due) {
         Function<List<TopicPartition>, ApiMessage> request = led -> ProduceRequest.builder()
                 .acks((short) -1)
@@ -100,13 +107,14 @@ final class KafkaAppender {
                                 .partitionData(partitions)
                                 .build()))
                 .build();
-        for (var response : kafka.askLeaders(due.keySet(), PRODUCE_VERSION, request, ProduceResponse.class)) {
+        for (var response : kafka.askLeaders(
+                partitions(due), PRODUCE_VERSION, request, ProduceResponse.class, ReturnPartition::fail)) {
             for (var topic : response.responses()) {
                 for (var answer : topic.partitionResponses()) {
                     PendingWrites pending =
                             Objects.requireNonNull(due.get(new TopicPartition(topic.name(), answer.index())));
                     check(pending.partition, answer.errorCode(), answer.errorMessage());
-                    if (expect(pending.partition, pending.partition.position, answer.baseOffset())) {
+                    if (expect(pending.partition, pending.partition.kafkaEnd(), answer.baseOffset())) {
                         pending.written(pending.writes.getFirst().offsets());
                     }
                 }
@@ -137,7 +145,10 @@ final class KafkaAppender {
                         .takeWhile(partitions -> !partitions.isEmpty())
                         .map(partitions -> marker(lease.producer(), partitions))
                         .toList());
-        kafka.askLeaders(due.keySet(), MARKERS_VERSION, request, WriteTxnMarkersResponse.class).stream()
+        kafka
+                .askLeaders(
+                        partitions(due), MARKERS_VERSION, request, WriteTxnMarkersResponse.class, ReturnPartition::fail)
+                .stream()
                 .flatMap(response -> response.markers().stream())
                 .flatMap(marker -> marker.topics().stream())
                 .forEach(topic -> {
@@ -147,10 +158,13 @@ final class KafkaAppender {
                     }
                 });
         // The response has no offsets, and one error code for all markers of a partition.
-        Map<TopicPartition, Long> ends = kafka.highWatermarks(due.keySet());
+        Map<ReturnPartition, Long> ends = kafka.highWatermarks(partitions(due), ReturnPartition::fail);
         due.forEach((id, pending) -> {
             long count = counts.getOrDefault(id, 0L);
-            if (expect(pending.partition, pending.partition.position + count, ends.getOrDefault(id, -1L))) {
+            if (expect(
+                    pending.partition,
+                    pending.partition.kafkaEnd() + count,
+                    ends.getOrDefault(pending.partition, -1L))) {
                 pending.written(count);
             }
         });
@@ -167,11 +181,13 @@ final class KafkaAppender {
 
     /** Returns whether the partition is still open. */
     private static boolean expect(ReturnPartition partition, long expected, long actual) {
-        if (partition.isOpen() && actual < expected) {
-            throw ClientException.network(
-                    "Kafka's %s ends at offset %d instead of %d".formatted(partition.id, actual, expected));
+        if (!partition.isOpen()) {
+            return false;
         }
-        if (actual > expected) {
+        if (actual < expected) {
+            partition.fail(ClientException.network(
+                    "Kafka's %s ends at offset %d instead of %d".formatted(partition.id, actual, expected)));
+        } else if (actual > expected) {
             partition.blockForStrayProducer("it reached offset %d instead of %d".formatted(actual, expected));
         }
         return partition.isOpen();
@@ -183,7 +199,8 @@ final class KafkaAppender {
             return;
         }
         if (PRODUCER_ERRORS.contains(error) || (error.isRetriable() && error != ErrorCode.CORRUPT_MESSAGE)) {
-            throw ClientException.network("writing " + partition.id + " to Kafka: " + error.message());
+            partition.fail(ClientException.network("writing " + partition.id + " to Kafka: " + error.message()));
+            return;
         }
         String advice =
                 switch (error) {
@@ -194,6 +211,6 @@ final class KafkaAppender {
                     case INVALID_TIMESTAMP -> "raise the topic's message.timestamp.*.max.ms there";
                     default -> Objects.requireNonNullElse(detail, error.message());
                 };
-        partition.block("Kafka refused offset %d (%s): %s".formatted(partition.position, error, advice));
+        partition.block("Kafka refused offset %d (%s): %s".formatted(partition.kafkaEnd(), error, advice));
     }
 }

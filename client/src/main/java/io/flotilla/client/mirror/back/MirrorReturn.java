@@ -4,25 +4,29 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.mirror.TrialReporter;
 import io.flotilla.wire.message.ReturnProgress;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Appends what was written since a link's promotion to its source, at the same offsets, and moves the groups back. It deletes nothing.
- * After a retriable failure it starts again as after a kill, from where Kafka's partitions end. Other failures are {@link
- * ClientException}s. Used once, by one thread.
+ * After a retriable failure, the partition or the whole command starts again as after a kill, from where Kafka ends. Other failures are
+ * {@link ClientException}s. Used once, by one thread.
  */
 public final class MirrorReturn {
     /** How often {@link #follow} copies group offsets, and looks for new topics. */
@@ -30,6 +34,9 @@ public final class MirrorReturn {
 
     /** Longer than a failover on Kafka, and than the default time-out of a transaction. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** How long {@link #follow} works on a backlog before it looks for new records in the other partitions. */
+    private static final Duration SLICE = Duration.ofMillis(500);
 
     private static final long IDLE_MS = 100;
     private static final long RETRY_MS = 500;
@@ -48,6 +55,7 @@ public final class MirrorReturn {
 
     private final ClusterView here;
     private final ClusterView kafka;
+    private final TrialReporter trial;
     private final Listener listener;
     private final Set<String> warnings = new LinkedHashSet<>();
     private final ReturnCatalog catalog;
@@ -55,28 +63,31 @@ public final class MirrorReturn {
     private final ReturnReader reader;
     private final WriteLease lease;
     private final KafkaAppender appender;
+    private final ReturnCopier copier;
 
-    /** When the first failure since the last write happened. */
-    private @Nullable Long failingSinceNanos;
-
-    public MirrorReturn(KafkaClient cluster, KafkaClient source, Selection selection, Listener listener) {
+    /** @param trial hears how the return goes; the caller closes it */
+    public MirrorReturn(
+            KafkaClient cluster, KafkaClient source, Selection selection, TrialReporter trial, Listener listener) {
         this.here = new ClusterView(cluster, "this cluster");
         this.kafka = new ClusterView(source, "Kafka");
+        this.trial = trial;
         this.listener = listener;
         this.catalog = new ReturnCatalog(here, kafka, selection, warnings::add);
         this.checks = new ReturnChecks(here, kafka, ReturnProgress.id(selection.link()));
         this.reader = new ReturnReader(here);
         this.lease = new WriteLease(source, ReturnProgress.id(selection.link()));
         this.appender = new KafkaAppender(kafka, lease);
+        this.copier = new ReturnCopier(here, catalog, checks, lease, appender, listener);
     }
 
     /** Verifies what has returned, and counts the rest. Changes nothing. */
     public ReturnReport preview() {
         return restarting(false, () -> {
-            List<ReturnPartition> all = catalog.discover();
-            ReturnGroups groups = new ReturnGroups(here, catalog, false, warnings::add);
-            skipDrained(checks.locate(all, catalog::isOnKafka), groups);
-            boolean mayFill = appender.mayFill(all.get(0).id.topic());
+            catalog.discover();
+            ReturnGroups groups = readGroups(false);
+            locate(partition -> isDrained(partition, groups));
+            boolean mayFill =
+                    appender.mayFill(catalog.matching(any -> true).get(0).id.topic());
             if (!mayFill) {
                 warnings.add(KafkaAppender.MARKERS_DENIED);
             }
@@ -93,74 +104,117 @@ public final class MirrorReturn {
                             "Kafka lacks partitions of topic " + partition.id.topic() + "; the return creates them");
                 }
             });
-            return report(ReturnReport.State.OPEN, work, groups, List.of());
+            requireNoStall();
+            warnOfFillers(work);
+            return report(ReturnReport.State.OPEN, work, groups.names(), groups.obstacles());
         });
+    }
+
+    private void warnOfFillers(Map<TopicPartition, ReturnReport.Work> work) {
+        Map<String, Long> byTopic = new TreeMap<>();
+        work.forEach((id, needed) -> byTopic.merge(id.topic(), needed.fillers(), Long::sum));
+        byTopic.values().removeIf(fillers -> fillers == 0);
+        byTopic.forEach((topic, fillers) -> warnings.add(
+                "topic %s gets %s on Kafka, for offsets without a record. Some clients, such as kafka-python 2.0, read fillers as records, and a seek by time can land too far back"
+                        .formatted(topic, Amounts.count(fillers, "filler"))));
     }
 
     /** Copies the rest, verifies it, and moves the groups. The report has a problem if applications still run here. */
     public ReturnReport finish() {
         return restarting(false, () -> {
-            List<ReturnPartition> all = catalog.discover();
+            catalog.discover();
             lease.acquire();
-            skipDrained(checks.locate(all, catalog::isOnKafka), new ReturnGroups(here, catalog, true, warnings::add));
-            catalog.createMissing();
-            catchUp();
+            ReturnGroups before = readGroups(true);
+            locate(partition -> isDrained(partition, before));
+            createMissing();
+            copier.catchUp(ChronoUnit.FOREVER.getDuration());
+            requireNoStall();
             forEachOpen("verifying", checks::verify);
-            lease.renewIfDue();
             appender.checkEnds(catalog.matching(ReturnPartition::isOpen));
-            ReturnGroups groups = new ReturnGroups(here, catalog, true, warnings::add);
+            requireNoStall();
+            ReturnGroups groups = readGroups(true);
+            groups.markOutput();
             saveProgress();
-            List<String> problems = new ArrayList<>(groups.moveTo(kafka));
-            groups.active()
-                    .forEach(group -> problems.add("group " + group
-                            + " still has members here; stop them, or wait until their sessions expire"));
+            List<String> names = groups.names();
+            List<String> active = groups.active();
+            List<String> problems = new ArrayList<>(groups.move());
+            active.forEach(group -> problems.add(
+                    "group " + group + " still has members here; stop them, or wait until their sessions expire"));
             busyTopics()
                     .forEach(topic -> problems.add(
                             "topic " + topic + " has new records or an open transaction here; stop its producers"));
-            return report(ReturnReport.State.RETURNED, Map.of(), groups, problems);
+            ReturnReport report = report(ReturnReport.State.RETURNED, Map.of(), names, problems);
+            if (report.isOk()) {
+                trial.finish(topics(any -> true));
+            }
+            return report;
         });
     }
 
     /** Keeps Kafka current through any outage, and reports every few seconds. Returns only once every partition is blocked. */
     public ReturnReport follow(Consumer<ReturnReport> reports) {
         return restarting(true, () -> {
-            List<ReturnPartition> added = catalog.discover();
+            catalog.discover();
             lease.acquire();
-            ReturnGroups groups = new ReturnGroups(here, catalog, false, warnings::add);
+            trial.start();
+            ReturnGroups groups = new ReturnGroups(here, kafka, catalog, checks, warnings::add);
             while (true) {
-                checks.locate(added, catalog::isOnKafka);
-                catalog.createMissing();
-                catchUp();
-                saveProgress();
-                boolean movesGroups = groups.isOutputCopied();
-                List<String> problems = new ArrayList<>(movesGroups ? groups.moveTo(kafka) : List.of());
-                if (!catalog.matching(partition -> !partition.isOpen()).isEmpty()) {
-                    problems.add(
-                            "group offsets stop following, because a blocked partition may hold their output; --topics can leave it out");
-                }
-                ReturnReport report = report(ReturnReport.State.OPEN, Map.of(), groups, problems);
+                groups.read(false);
+                catalog.discover();
+                locate(partition -> false);
+                createMissing();
+                groups.markOutput();
+                long endNanos = System.nanoTime() + CYCLE.toNanos();
+                ReturnReport report = copyAndMove(groups, endNanos);
                 if (report.count(ReturnReport.State.OPEN) == 0) {
                     return report;
                 }
                 reports.accept(report);
-                for (long start = System.nanoTime(); System.nanoTime() - start < CYCLE.toNanos(); ) {
-                    KafkaClient.pause(IDLE_MS);
-                    catchUp();
-                }
-                added = catalog.discover();
-                if (movesGroups) {
-                    groups = new ReturnGroups(here, catalog, false, warnings::add);
+                while (System.nanoTime() - endNanos < 0) {
+                    if (copier.catchUp(SLICE)) {
+                        KafkaClient.pause(IDLE_MS);
+                    }
                 }
             }
         });
     }
 
+    /** Copies until Kafka is current or the time is over, moves the groups that may move, and tells the cluster. */
+    private ReturnReport copyAndMove(ReturnGroups groups, long endNanos) {
+        boolean isCurrent = false;
+        while (!isCurrent && System.nanoTime() - endNanos < 0) {
+            isCurrent = copier.catchUp(SLICE);
+        }
+        saveProgress();
+        List<String> names = groups.names();
+        ReturnReport report = report(ReturnReport.State.OPEN, Map.of(), names, groups.move());
+        List<String> stalls = stalls().toList();
+        trial.cycle(isCurrent && stalls.isEmpty() && groups.isCurrent(), report.allProblems());
+        stalls.stream().findFirst().ifPresent(trial::failed);
+        return report.plus(stalls.stream().map(stall -> stall + "; retrying").toList());
+    }
+
+    private void createMissing() {
+        trial.returning(topics(partition -> partition.isChecked));
+        catalog.createMissing();
+    }
+
+    private Set<String> topics(Predicate<ReturnPartition> filter) {
+        return catalog.matching(filter).stream().map(each -> each.id.topic()).collect(Collectors.toSet());
+    }
+
     private ReturnReport restarting(boolean forever, Supplier<ReturnReport> attempt) {
+        long written = -1;
+        long failingSinceNanos = 0;
         while (true) {
             try {
                 return attempt.get();
             } catch (ClientException e) {
-                failingSinceNanos = failingSinceNanos == null ? System.nanoTime() : failingSinceNanos;
+                trial.failed(String.valueOf(e.getMessage()));
+                if (copier.written() > written) {
+                    written = copier.written();
+                    failingSinceNanos = System.nanoTime();
+                }
                 if (!e.retriable() || (!forever && System.nanoTime() - failingSinceNanos > PATIENCE.toNanos())) {
                     throw e;
                 }
@@ -173,71 +227,62 @@ public final class MirrorReturn {
         }
     }
 
-    /** Skips repartition topics that Streams has purged and read to the end, instead of filling all their offsets. */
-    private void skipDrained(Map<TopicPartition, Long> starts, ReturnGroups groups) {
-        for (ReturnPartition partition : catalog.matching(each -> each.isOpen() && each.topic.isRepartition())) {
-            long start = starts.getOrDefault(partition.id, 0L);
-            partition.isSkipped = start > partition.position
-                    && reader.count(partition, groups.lowestOffset(partition.id).orElse(start), () -> {})
-                                    .records()
-                            == 0;
+    private ReturnGroups readGroups(boolean isFinal) {
+        ReturnGroups groups = new ReturnGroups(here, kafka, catalog, checks, warnings::add);
+        groups.read(isFinal);
+        return groups;
+    }
+
+    /** Locates the new partitions. One that Streams has purged beyond Kafka's end is skipped, or continues at its log start. */
+    private void locate(Predicate<ReturnPartition> skips) {
+        List<ReturnPartition> added = catalog.matching(partition -> !partition.isLocated);
+        checks.locate(added, catalog::isOnKafka);
+        for (ReturnPartition partition : added) {
+            if (partition.isOpen() && partition.start > partition.position) {
+                partition.isSkipped = skips.test(partition);
+                if (!partition.isSkipped) {
+                    partition.skipPurged(partition.start);
+                }
+            }
         }
     }
 
-    /** Copies each partition up to the last stable offset that it has now. */
-    private void catchUp() {
-        lease.renewIfDue();
-        List<ReturnPartition> open = catalog.matching(ReturnPartition::isOpen);
-        Map<TopicPartition, Long> ends =
-                here.stableEnds(open.stream().map(each -> each.id).toList());
-        open.forEach(partition -> partition.end = ends.getOrDefault(partition.id, partition.end));
-        long total = remaining(open);
-        Runnable progress = () -> listener.progress(
-                1 - (double) remaining(open) / total, "copying, " + Amounts.count(remaining(open), "offset") + " left");
-        List<PendingWrites> pending = reader.read(atPositions(partition -> partition.remaining() > 0));
-        do {
-            pending.forEach(PendingWrites::blockIfUnreadable);
-            pending.stream()
-                    .filter(each -> each.hasCompactedGap() && each.end() > each.partition.tombstonesCheckedTo)
-                    .forEach(each -> checks.verify(each.partition, progress));
-            List<PendingWrites> current =
-                    pending.stream().filter(each -> each.partition.isOpen()).toList();
-            pending = reader.readNextDuring(current, () -> write(current, progress));
-        } while (!pending.isEmpty());
+    /** Whether the groups have read all its records. */
+    private boolean isDrained(ReturnPartition partition, ReturnGroups groups) {
+        long offset = groups.lowestOffset(partition.id).orElse(partition.start);
+        return reader.count(partition, offset, () -> {}).records() == 0 && partition.isOpen();
     }
 
-    private void write(List<PendingWrites> pending, Runnable progress) {
-        lease.renewIfDue();
-        appender.checkEnds(catalog.matching(ReturnPartition::isOpen));
-        checks.claim(pending.stream().filter(each -> each.partition.isOpen()).toList());
-        while (appender.step(pending)) {
-            failingSinceNanos = null;
-            progress.run();
-        }
+    private Stream<String> stalls() {
+        return catalog.matching(any -> true).stream()
+                .flatMap(partition -> Stream.ofNullable(partition.stall))
+                .distinct();
     }
 
-    private static long remaining(List<ReturnPartition> partitions) {
-        return partitions.stream().mapToLong(ReturnPartition::remaining).sum();
-    }
-
-    private List<PendingWrites> atPositions(Predicate<ReturnPartition> filter) {
-        return catalog.matching(filter).stream()
-                .map(each -> new PendingWrites(each, each.position))
-                .toList();
+    /** A result must cover every partition. */
+    private void requireNoStall() {
+        stalls().findFirst().ifPresent(stall -> {
+            throw ClientException.network(stall);
+        });
     }
 
     private void saveProgress() {
-        checks.claim(atPositions(partition -> partition.isChecked && catalog.isOnKafka(partition.id)));
+        lease.renewIfDue();
+        checks.claim(
+                catalog.matching(each -> each.isChecked && each.stall == null && catalog.isOnKafka(each.id)).stream()
+                        .collect(Collectors.toMap(each -> each, copier::claimedTo)));
     }
 
     private List<String> busyTopics() {
-        List<ReturnPartition> done = catalog.matching(partition -> partition.problem == null);
-        Map<TopicPartition, Long> ends =
-                here.highWatermarks(done.stream().map(each -> each.id).toList());
-        return done.stream()
-                .filter(each -> ends.getOrDefault(each.id, 0L) > each.end)
-                .map(each -> each.id.topic())
+        Map<ReturnPartition, Long> ends =
+                here.highWatermarks(catalog.matching(partition -> partition.problem == null), (partition, failure) -> {
+                    throw failure;
+                });
+        return ends.entrySet().stream()
+                .filter(each -> each.getValue() > each.getKey().end)
+                .map(each -> each.getKey().id.topic())
                 .distinct()
+                .sorted()
                 .toList();
     }
 
@@ -251,7 +296,7 @@ public final class MirrorReturn {
     private ReturnReport report(
             ReturnReport.State ofOpen,
             Map<TopicPartition, ReturnReport.Work> work,
-            ReturnGroups groups,
+            List<String> groups,
             List<String> problems) {
         List<ReturnReport.Partition> partitions = new ArrayList<>();
         for (ReturnPartition each : catalog.matching(any -> true)) {
@@ -260,11 +305,12 @@ public final class MirrorReturn {
                     each.id,
                     each.problem == null ? unblocked : ReturnReport.State.BLOCKED,
                     each.promotedAt,
-                    each.position,
+                    each.kafkaEnd(),
                     each.end,
+                    each.remaining(),
                     work.getOrDefault(each.id, ReturnReport.Work.NONE),
                     each.problem));
         }
-        return new ReturnReport(partitions, groups.names(), problems, List.copyOf(warnings));
+        return new ReturnReport(partitions, groups, problems, List.copyOf(warnings));
     }
 }

@@ -41,9 +41,11 @@ final class PendingWrites {
 
     /** Kept here, because the thread that reads must not change the partition. */
     @Nullable
-    String readFailure;
+    ClientException readFailure;
 
     private long end;
+    private long purgedTo;
+    private long fetchedBytes;
 
     private boolean hasCompactedGap;
     private @Nullable RecordBatchBuilder merged;
@@ -58,10 +60,25 @@ final class PendingWrites {
         return end;
     }
 
-    void blockIfUnreadable() {
+    void reportFailure() {
         if (readFailure != null) {
-            partition.block(readFailure);
+            partition.fail(readFailure);
         }
+    }
+
+    /** Takes the answer that Streams has purged the offsets from {@link #end} to this one. They need no write. */
+    void purgeTo(long logStart) {
+        end = logStart;
+        purgedTo = logStart;
+    }
+
+    /** Returns 0 unless the fetch found its offset purged. */
+    long purgedTo() {
+        return purgedTo;
+    }
+
+    long fetchedBytes() {
+        return fetchedBytes;
     }
 
     boolean hasCompactedGap() {
@@ -70,6 +87,7 @@ final class PendingWrites {
 
     /** Takes the answer to a {@code read_committed} fetch at {@link #end}, and keeps its buffer. */
     void add(FetchResponse.Partition fetched) {
+        fetchedBytes = length(fetched.records());
         AbortedBatches aborted = new AbortedBatches(fetched);
         FetchedBatches.forEach(partition.id, fetched.records(), batch -> {
             // The batch gets a new CRC, which would hide the corruption.
@@ -147,7 +165,7 @@ final class PendingWrites {
         fillTo(offset);
     }
 
-    void fillTo(long offset) {
+    private void fillTo(long offset) {
         if (offset > end) {
             endBatch();
             long earlier = !writes.isEmpty() && writes.getLast().batch() == null

@@ -1,26 +1,33 @@
 package io.flotilla.client.mirror.back;
 
+import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.mirror.verify.ReturnComparison;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether Kafka's partitions agree with ours, and blocks those that do not. For one thread.
  *
- * <p>It keeps two offsets for each partition in a group on Kafka. The committed offset is the <em>claim</em>, up to which the command may
- * have written. The metadata holds our topic id and the offset up to which Kafka has confirmed the writes, so a restart compares only the
- * rest. Neither decides where the copy resumes: Kafka's end does.
+ * <p>It keeps a commit for each partition in a group on Kafka. The offset is the <em>claim</em>, up to which the command may have written.
+ * The metadata is the {@link SavedProgress}, so a restart compares only what Kafka has not confirmed. The copy resumes at Kafka's end,
+ * plus the saved shift. That is exact, because a new shift is saved after the last write without it, and before the first with it.
  */
 final class ReturnChecks {
+    private static final String OTHER_TOPIC =
+            "the topic was created or re-created here, and Kafka has an earlier topic of this name; delete that one if you do not need its records, or leave the topic out with --topics";
+
     private final ClusterView here;
     private final ClusterView kafka;
     private final String group;
+
+    /** Comparisons in the background run one after another. */
+    private CompletableFuture<?> lastComparison = CompletableFuture.completedFuture(null);
 
     ReturnChecks(ClusterView here, ClusterView kafka, String group) {
         this.here = here;
@@ -28,97 +35,183 @@ final class ReturnChecks {
         this.group = group;
     }
 
-    /** Finds where each partition resumes. Returns where they start here. */
-    Map<TopicPartition, Long> locate(List<ReturnPartition> partitions, Predicate<TopicPartition> isOnKafka) {
-        List<TopicPartition> ids = partitions.stream().map(each -> each.id).toList();
-        List<TopicPartition> existing = ids.stream().filter(isOnKafka).toList();
-        Map<TopicPartition, Long> kafkaEnds = kafka.settledEnds(existing);
-        Map<TopicPartition, ClusterView.Commit> saved = kafka.client.retrying(() -> kafka.commits(group, false));
-        Map<TopicPartition, Long> kafkaStarts = kafka.starts(existing);
-        Map<TopicPartition, Long> starts = here.starts(ids);
-        Map<TopicPartition, Long> ends = here.stableEnds(ids);
+    /** Finds where each partition resumes. */
+    void locate(List<ReturnPartition> partitions, Predicate<TopicPartition> isOnKafka) {
+        if (partitions.isEmpty()) {
+            return;
+        }
+        List<ReturnPartition> existing =
+                partitions.stream().filter(each -> isOnKafka.test(each.id)).toList();
+        Map<ReturnPartition, Long> kafkaEnds = kafka.settledEnds(existing);
+        Map<TopicPartition, ClusterView.Commit> claims = claims();
+        claims.keySet().removeIf(isOnKafka.negate());
+        Map<ReturnPartition, Long> kafkaStarts = kafka.starts(existing, ReturnPartition::fail);
+        Map<ReturnPartition, Long> starts = here.starts(partitions, ReturnPartition::fail);
+        Map<ReturnPartition, Long> ends = here.stableEnds(partitions);
         for (ReturnPartition partition : partitions) {
-            partition.position = kafkaEnds.getOrDefault(partition.id, 0L);
-            partition.end = ends.getOrDefault(partition.id, 0L);
-            long start = starts.getOrDefault(partition.id, 0L);
-            if (partition.position < partition.promotedAt) {
-                partition.block(
-                        isOnKafka.test(partition.id)
-                                ? "Kafka ends at offset %d, before the promotion at %d: it has lost records, or the topic was re-created"
-                                        .formatted(partition.position, partition.promotedAt)
-                                : "Kafka no longer has the partition, or this user may not describe it");
-            } else if (partition.position > partition.end) {
-                partition.blockForStrayProducer(
-                        "it ends at offset %d, and this cluster at %d".formatted(partition.position, partition.end));
-            } else if (start > partition.position && !partition.topic.isRepartition()) {
-                partition.block(ReturnPartition.expired(partition.position, start));
-            } else {
-                compareUnconfirmed(
-                        partition,
-                        saved.get(partition.id),
-                        Math.max(start, kafkaStarts.getOrDefault(partition.id, 0L)));
+            ClusterView.Commit claim = claims.getOrDefault(partition.id, new ClusterView.Commit(0, ""));
+            Optional<SavedProgress> saved = SavedProgress.parse(claim.metadata(), partition.topic.id());
+            SavedProgress progress = saved.orElse(new SavedProgress(0, 0, 0));
+            partition.shift = progress.shift();
+            partition.purgedTo = progress.purgedTo();
+            partition.confirmed = Math.max(partition.promotedAt, progress.confirmed());
+            partition.position = kafkaEnds.containsKey(partition) || !isOnKafka.test(partition.id)
+                    ? kafkaEnds.getOrDefault(partition, 0L) + partition.shift
+                    : partition.confirmed;
+            partition.start = starts.getOrDefault(partition, 0L);
+            partition.end = ends.getOrDefault(partition, partition.confirmed);
+            if (partition.isOpen()) {
+                partition.confirmed = Math.min(partition.confirmed, partition.position);
+                checkBounds(partition, isOnKafka.test(partition.id), saved.isPresent());
             }
+            if (partition.isOpen()) {
+                long kafkaStart = kafkaStarts.getOrDefault(partition, 0L) + partition.shift;
+                long claimed = saved.isPresent() ? claim.offset() + partition.shift : 0;
+                compareUnconfirmed(partition, Math.max(partition.start, kafkaStart), claimed, saved.isPresent());
+            }
+            partition.isLocated = true;
             partition.isChecked = partition.isOpen();
         }
-        return starts;
     }
 
-    private void compareUnconfirmed(ReturnPartition partition, ClusterView.@Nullable Commit saved, long commonStart) {
-        long confirmed = partition.promotedAt;
-        long claimed = partition.promotedAt;
-        long noted = saved == null ? -1 : confirmedOffset(saved.metadata(), partition.topic.id());
-        if (saved != null && noted >= 0) {
-            confirmed = Math.max(confirmed, noted);
-            claimed = Math.max(claimed, saved.offset());
-        }
-        if (Math.min(commonStart, partition.position) > claimed) {
+    private static void checkBounds(ReturnPartition partition, boolean isOnKafka, boolean isClaimed) {
+        long floor = Math.max(partition.promotedAt, partition.purgedTo);
+        if (partition.position < floor) {
             partition.block(
-                    "another producer may have written to Kafka from offset %d, and one cluster has deleted the records that would tell"
-                            .formatted(claimed));
-        } else {
-            difference(partition, confirmed, () -> {}).ifPresent(partition::blockForStrayProducer);
+                    isOnKafka
+                            ? "Kafka ends at offset %d, but had reached %d: it has lost records, or the topic was re-created"
+                                    .formatted(partition.kafkaEnd(), floor - partition.shift)
+                            : "Kafka no longer has the partition, or this user may not describe it");
+        } else if (partition.position > partition.end) {
+            blockForForeignRecords(
+                    partition,
+                    isClaimed,
+                    "it ends at offset %d, and this cluster at %d".formatted(partition.kafkaEnd(), partition.end));
+        } else if (partition.start > partition.position && !partition.topic.isPurged()) {
+            partition.block(ReturnPartition.expired(partition.position, partition.start));
         }
     }
 
-    /** Returns -1 unless {@link #claim} wrote the metadata for this topic. */
-    static long confirmedOffset(String metadata, UUID topicId) {
-        return metadata.matches(topicId + " \\d{1,18}")
-                ? Long.parseLong(metadata.substring(metadata.indexOf(' ') + 1))
-                : -1;
+    private void compareUnconfirmed(ReturnPartition partition, long commonStart, long claimed, boolean isClaimed) {
+        long ours = Math.max(claimed, partition.promotedAt);
+        if (Math.min(commonStart, partition.position) > ours) {
+            partition.block(
+                    isOtherTopic(partition, isClaimed)
+                            ? OTHER_TOPIC
+                            : "another producer may have written to Kafka from offset %d, and one cluster has deleted the records that would tell"
+                                    .formatted(ours - partition.shift));
+            return;
+        }
+        try {
+            new Range(partition, partition.confirmed)
+                    .difference(here.client, kafka.client, () -> {})
+                    .ifPresent(difference -> blockForForeignRecords(partition, isClaimed, difference));
+        } catch (ClientException e) {
+            partition.fail(e);
+        }
+    }
+
+    private static void blockForForeignRecords(ReturnPartition partition, boolean isClaimed, String evidence) {
+        if (isOtherTopic(partition, isClaimed)) {
+            partition.block(OTHER_TOPIC);
+        } else {
+            partition.blockForStrayProducer(evidence);
+        }
+    }
+
+    /** Whether Kafka's topic is neither the source of ours nor a copy of it. */
+    private static boolean isOtherTopic(ReturnPartition partition, boolean isClaimed) {
+        return !partition.topic.wasMirror() && !isClaimed;
     }
 
     /** Compares all that has returned. A compacted partition is compared whole, which finds keys that only Kafka still has. */
     void verify(ReturnPartition partition, Runnable progress) {
-        boolean compacted = partition.topic.compacted();
-        difference(partition, compacted ? 0 : partition.promotedAt, progress)
-                .ifPresent(difference -> partition.block("Kafka differs from this cluster (" + difference + ")"
-                        + (compacted
-                                ? "; if a tombstone expired here before it was copied, Kafka would keep a deleted key"
-                                : "")));
-        partition.tombstonesCheckedTo = partition.end;
+        conclude(partition, Range.returned(partition).difference(here.client, kafka.client, progress));
     }
 
-    private Optional<String> difference(ReturnPartition partition, long start, Runnable progress) {
-        if (start >= partition.position) {
-            return Optional.empty();
+    /**
+     * Like {@link #verify}, on another thread with its own connections. The partition must get no write until the caller has run the
+     * result, which throws nothing.
+     */
+    CompletableFuture<Runnable> verifyInBackground(ReturnPartition partition) {
+        Range range = Range.returned(partition);
+        KafkaClient ours = here.client.connectAs(group, here.client.timeoutMs());
+        KafkaClient theirs = kafka.client.connectAs(group, kafka.client.timeoutMs());
+        CompletableFuture<Runnable> result = lastComparison.handleAsync((earlier, failure) -> {
+            try (ours;
+                    theirs) {
+                Optional<String> difference = range.difference(ours, theirs, () -> {});
+                return () -> conclude(partition, difference);
+            } catch (ClientException e) {
+                return () -> partition.fail(e);
+            }
+        });
+        lastComparison = result;
+        return result;
+    }
+
+    private static void conclude(ReturnPartition partition, Optional<String> difference) {
+        difference.ifPresent(text -> {
+            partition.isChecked = false;
+            partition.confirmed = 0;
+            partition.block("Kafka differs from this cluster (" + text + ")"
+                    + (partition.topic.compacted()
+                            ? "; if a tombstone expired here before it was copied, Kafka would keep a deleted key"
+                            : ""));
+        });
+    }
+
+    /** Offsets to compare. Immutable, so that another thread can do it. */
+    private record Range(TopicPartition id, ReturnTopic topic, long start, long end, long shift) {
+        Range(ReturnPartition partition, long start) {
+            this(
+                    partition.id,
+                    partition.topic,
+                    Math.max(start, partition.purgedTo),
+                    partition.position,
+                    partition.shift);
         }
-        return new ReturnComparison(
-                        here.client,
-                        kafka.client,
-                        partition.id,
-                        partition.topic.compacted(),
-                        partition.topic.keepsTimestamps())
-                .firstDifference(start, partition.position, progress);
+
+        static Range returned(ReturnPartition partition) {
+            return new Range(partition, partition.topic.compacted() ? 0 : partition.promotedAt);
+        }
+
+        Optional<String> difference(KafkaClient here, KafkaClient kafka, Runnable progress) {
+            return start >= end
+                    ? Optional.empty()
+                    : new ReturnComparison(here, kafka, id, topic.compacted(), topic.keepsTimestamps(), shift)
+                            .firstDifference(start, end, progress);
+        }
     }
 
-    /** Saves how far the partitions are, and claims the offsets of their pending writes. */
-    void claim(List<PendingWrites> pending) {
-        kafka.commit(
-                group,
-                pending.stream()
-                        .collect(Collectors.toMap(
-                                each -> each.partition.id,
-                                each -> new ClusterView.Commit(
-                                        each.end(), each.partition.topic.id() + " " + each.partition.position))));
+    /** Saves how far the partitions are, and claims the offsets up to the given ones. */
+    void claim(Map<ReturnPartition, Long> ends) {
+        Map<TopicPartition, ClusterView.Commit> claims = new HashMap<>();
+        ends.forEach((partition, end) -> claims.put(
+                partition.id,
+                new ClusterView.Commit(
+                        end - partition.shift,
+                        new SavedProgress(partition.position, partition.shift, partition.purgedTo)
+                                .text(partition.topic.id()))));
+        kafka.commit(group, claims);
+    }
+
+    /**
+     * Announces group offsets up to these in partitions whose records do not return. Otherwise the link would conclude that the groups
+     * have worked on Kafka, and refuse to promote their topics.
+     */
+    void claimGroupOffsets(Map<TopicPartition, Long> highest) {
+        if (highest.isEmpty()) {
+            return;
+        }
+        Map<TopicPartition, ClusterView.Commit> claims = claims();
+        claims.keySet().retainAll(highest.keySet());
+        highest.forEach((id, offset) -> claims.merge(
+                id, new ClusterView.Commit(offset, ""), (saved, wanted) -> saved.offset() >= offset ? saved : wanted));
+        kafka.commit(group, claims);
+    }
+
+    private Map<TopicPartition, ClusterView.Commit> claims() {
+        return kafka.client.retrying(() -> kafka.commits(group, false));
     }
 }

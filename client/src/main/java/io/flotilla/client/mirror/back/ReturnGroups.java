@@ -7,8 +7,10 @@ import io.flotilla.client.groups.Groups;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RedriveGroups;
 import io.flotilla.wire.message.ReturnProgress;
+import io.flotilla.wire.names.StateTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,112 +19,282 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The offsets that this cluster's groups had in the returning partitions at one moment. For one thread. */
+/**
+ * Moves the offsets of this cluster's groups to Kafka, never ahead of their output. For one thread.
+ *
+ * <p>Nothing records where a group writes. So a group's snapshot waits for every partition that got records before it, except for the
+ * internal topics of another Streams application. It stays the same while it waits, or a busy cluster would never let it move.
+ */
 final class ReturnGroups {
-    private static final Set<String> WITHOUT_MEMBERS = Set.of("Empty", "Dead");
+    private static final int MAX_NAMES = 5;
 
-    private final SortedMap<String, Map<TopicPartition, ClusterView.Commit>> commits = new TreeMap<>();
-    private final List<String> active = new ArrayList<>();
-    private final Map<ReturnPartition, Long> highWatermarks = new HashMap<>();
+    private final ClusterView here;
+    private final ClusterView kafka;
     private final ReturnCatalog catalog;
+    private final ReturnChecks checks;
+    private final Consumer<String> warnings;
 
-    /** @param isFinal whether to wait for transactions that may still change the offsets of a stopped group */
-    ReturnGroups(ClusterView here, ReturnCatalog catalog, boolean isFinal, Consumer<String> warnings) {
+    /** By group, the snapshots that have not moved. */
+    private final SortedMap<String, GroupSnapshot> waiting = new TreeMap<>();
+
+    private final Set<String> streamsGroups = new HashSet<>();
+
+    /** Since the last {@link #read}. */
+    private final Set<String> problems = new TreeSet<>();
+
+    private OutputMarks latestMarks = new OutputMarks();
+    private boolean isFinal;
+
+    ReturnGroups(
+            ClusterView here,
+            ClusterView kafka,
+            ReturnCatalog catalog,
+            ReturnChecks checks,
+            Consumer<String> warnings) {
+        this.here = here;
+        this.kafka = kafka;
         this.catalog = catalog;
+        this.checks = checks;
+        this.warnings = warnings;
+    }
 
-        if (isFinal && !new Groups(here.client).listAvailable().leaderless().isEmpty()) {
+    /**
+     * Takes a snapshot of each group that has none waiting.
+     *
+     * @param isFinal whether the applications start on Kafka next. Then it waits for transactions that may still change the offsets of a
+     *     stopped group, and a failure that may pass is thrown
+     */
+    void read(boolean isFinal) {
+        this.isFinal = isFinal;
+        problems.clear();
+        Groups groups = new Groups(here.client);
+        if (isFinal && !groups.listAvailable().leaderless().isEmpty()) {
             throw ClientException.network("some groups have no coordinator here");
         }
-        for (Groups.Listed group : new Groups(here.client).list()) {
+        List<Groups.Listed> listed = groups.list();
+        waiting.keySet().retainAll(listed.stream().map(Groups.Listed::id).collect(Collectors.toSet()));
+        Map<Groups.Listed, Map<TopicPartition, ClusterView.Commit>> commits = new HashMap<>();
+        for (Groups.Listed group : listed) {
             if (group.type() == GroupType.SHARE) {
                 warnings.accept("the progress of share group " + group.id() + " does not travel");
-            } else if (!RedriveGroups.includes(group.id()) && !ReturnProgress.isKeptIn(group.id())) {
-                boolean isStopped = WITHOUT_MEMBERS.contains(group.state());
-                Map<TopicPartition, ClusterView.Commit> offsets = here.commits(group.id(), isFinal && isStopped);
-                offsets.keySet().removeIf(id -> catalog.find(id).isEmpty());
-                if (!offsets.isEmpty()) {
-                    commits.put(group.id(), offsets);
-                    if (!isStopped) {
-                        active.add(group.id());
-                    }
+            } else if (!RedriveGroups.includes(group.id())
+                    && !ReturnProgress.isKeptIn(group.id())
+                    && !waiting.containsKey(group.id())) {
+                try {
+                    commits.put(group, here.commits(group.id(), isFinal && GroupSnapshot.isStopped(group)));
+                } catch (ClientException e) {
+                    noteFailure(e, String.valueOf(e.getMessage()));
                 }
             }
         }
-        List<ReturnPartition> open = catalog.matching(ReturnPartition::isOpen);
-        Map<TopicPartition, Long> ends =
-                here.highWatermarks(open.stream().map(each -> each.id).toList());
-        open.forEach(each -> highWatermarks.put(each, ends.getOrDefault(each.id, 0L)));
+        Groups.IdleTimes idle = groups.idleTimes();
+        latestMarks = new OutputMarks();
+        commits.forEach((group, offsets) -> {
+            if (idle.missingBrokers().contains(group.coordinator())) {
+                String failure = "the coordinator of group " + group.id() + " here did not answer";
+                noteFailure(ClientException.network(failure), failure);
+            } else {
+                waiting.put(
+                        group.id(),
+                        new GroupSnapshot(group, offsets, idle.copied().contains(group.id()), latestMarks));
+            }
+        });
+        streamsGroups.clear();
+        waiting.values().stream().filter(GroupSnapshot::isStreams).forEach(each -> streamsGroups.add(each.id()));
     }
 
-    /** Whether Kafka has all that was written before these offsets. Until then, they would skip input whose output Kafka lacks. */
-    boolean isOutputCopied() {
-        return catalog.matching(each -> !each.isOpen() || each.position < highWatermarks.getOrDefault(each, 0L))
-                .isEmpty();
+    private void noteFailure(ClientException failure, String problem) {
+        if (isFinal && failure.retriable()) {
+            throw failure;
+        }
+        problems.add(problem);
     }
 
+    /** Notes where the snapshots' output ends. The catalog must know the topics that existed at the last {@link #read}. */
+    void markOutput() {
+        Map<ReturnPartition, Long> ends =
+                here.highWatermarks(catalog.matching(any -> true), (partition, failure) -> {});
+        waiting.values().stream().map(GroupSnapshot::marks).distinct().forEach(marks -> marks.add(ends));
+    }
+
+    /** Whether no snapshot waits that is older than the last {@link #read}. */
+    boolean isCurrent() {
+        return waiting.values().stream().allMatch(group -> group.marks().equals(latestMarks));
+    }
+
+    /** Returns the groups whose offsets travel. */
     List<String> names() {
-        return List.copyOf(commits.keySet());
+        return waiting.values().stream()
+                .filter(group -> !plan(group, problem -> {}).isEmpty() || isSelected(group))
+                .map(GroupSnapshot::id)
+                .toList();
     }
 
-    /** Returns those that have members here. */
+    /** Returns the selected groups that have members here. */
     List<String> active() {
-        return active;
+        return waiting.values().stream()
+                .filter(each -> !GroupSnapshot.isStopped(each.group()) && isSelected(each))
+                .map(GroupSnapshot::id)
+                .toList();
+    }
+
+    /** Returns why offsets cannot travel, as far as this cluster tells. */
+    List<String> obstacles() {
+        waiting.values().forEach(group -> plan(group, problems::add));
+        return List.copyOf(problems);
     }
 
     Optional<Long> lowestOffset(TopicPartition partition) {
-        return commits.values().stream()
-                .flatMap(offsets -> Stream.ofNullable(offsets.get(partition)))
+        return waiting.values().stream()
+                .flatMap(group -> Stream.ofNullable(group.commits().get(partition)))
                 .map(ClusterView.Commit::offset)
                 .min(Long::compare);
     }
 
-    /** Commits the offsets on Kafka, also unchanged ones, which would expire there. Returns what failed. */
-    List<String> moveTo(ClusterView kafka) {
-        Set<String> problems = new TreeSet<>();
-        commits.forEach((group, ours) -> {
-            try {
-                move(kafka, group, ours, problems);
-            } catch (ClientException e) {
-                if (e.retriable()) {
-                    throw e;
-                }
-                problems.add(
-                        e.error() == ErrorCode.UNKNOWN_MEMBER_ID
-                                ? "group " + group + " has members on Kafka, so its offsets cannot move; stop them"
-                                : "on Kafka, " + e.getMessage());
-            }
+    /** Whether the group reads a selected topic, or keeps its state in one. */
+    private boolean isSelected(GroupSnapshot group) {
+        return group.commits().keySet().stream()
+                        .anyMatch(id -> catalog.find(id).isPresent()
+                                || (!group.isCopy()
+                                        && catalog.staying(id)
+                                                .filter(ReturnCatalog.Staying::isSelected)
+                                                .isPresent()))
+                || (streamsGroups.contains(group.id())
+                        && !catalog.matching(each -> group.isNamedIn(each.id.topic()))
+                                .isEmpty());
+    }
+
+    /** Returns the group's offsets as Kafka needs them, and reports those of the link's topics that cannot travel. */
+    private Map<TopicPartition, ClusterView.Commit> plan(GroupSnapshot group, Consumer<String> obstacles) {
+        boolean isSelected = isSelected(group);
+        Map<TopicPartition, ClusterView.Commit> plan = new HashMap<>();
+        group.commits().forEach((id, commit) -> {
+            catalog.find(id)
+                    .filter(partition -> partition.isChecked && catalog.isOnKafka(id))
+                    .ifPresent(partition -> plan.put(
+                            id, new ClusterView.Commit(partition.kafkaOffset(commit.offset()), commit.metadata())));
+            // The link's copy of an offset is older than Kafka's own, and would undo a seek there.
+            catalog.staying(id)
+                    .filter(staying -> !group.isCopy() && (isSelected || staying.isMirror()))
+                    .ifPresent(staying -> {
+                        if (commit.offset() <= staying.sharedEnd() && catalog.isOnKafka(id)) {
+                            plan.put(id, commit);
+                        } else if (isSelected && !isCommittedOnKafka(group, id, commit)) {
+                            obstacles.accept("group %s cannot take its offsets in topic %s to Kafka: %s"
+                                    .formatted(group.id(), id.topic(), staying.reason()));
+                        }
+                    });
         });
+        return plan;
+    }
+
+    /** An earlier return, with other topics, may have moved it. */
+    private boolean isCommittedOnKafka(GroupSnapshot group, TopicPartition id, ClusterView.Commit commit) {
+        return commit.equals(kafka.commits(group.id(), false).get(id));
+    }
+
+    /** Commits on Kafka the snapshots whose output it has, also unchanged ones, which would expire there. Returns the problems. */
+    List<String> move() {
+        Map<OutputMarks, List<ReturnPartition>> unsettled = new HashMap<>();
+        SortedMap<TopicPartition, List<String>> held = new TreeMap<>();
+        List<Runnable> commits = new ArrayList<>();
+        Map<TopicPartition, Long> highestStaying = new HashMap<>();
+        for (GroupSnapshot group : List.copyOf(waiting.values())) {
+            OutputMarks marks = group.marks();
+            List<ReturnPartition> awaited = unsettled
+                    .computeIfAbsent(
+                            marks, first -> catalog.matching(each -> marks.isMissing(each) || marks.isOutdated(each)))
+                    .stream()
+                    .filter(mayHoldOutputOf(group))
+                    .toList();
+            attempt(group, () -> {
+                Map<TopicPartition, ClusterView.Commit> plan = plan(group, problems::add);
+                if (plan.isEmpty() || awaited.isEmpty() || awaited.stream().anyMatch(marks::isOutdated)) {
+                    waiting.remove(group.id());
+                }
+                if (plan.isEmpty()) {
+                    return;
+                }
+                Map<TopicPartition, ClusterView.Commit> theirs = kafka.commits(group.id(), false);
+                plan.entrySet().removeIf(each -> isFurther(group, each.getKey(), each.getValue(), theirs));
+                if (awaited.isEmpty()) {
+                    plan.forEach((id, commit) ->
+                            catalog.staying(id).ifPresent(any -> highestStaying.merge(id, commit.offset(), Math::max)));
+                    commits.add(() -> attempt(group, () -> commit(group, plan, theirs)));
+                }
+                awaited.stream()
+                        .filter(partition -> isFinal || !partition.isOpen())
+                        .findFirst()
+                        .ifPresent(partition -> held.computeIfAbsent(partition.id, first -> new ArrayList<>())
+                                .add(group.id()));
+            });
+        }
+        checks.claimGroupOffsets(highestStaying);
+        commits.forEach(Runnable::run);
+        held.forEach((partition, groups) -> problems.add(heldBy(partition, groups)));
         return List.copyOf(problems);
     }
 
-    private void move(
-            ClusterView kafka, String group, Map<TopicPartition, ClusterView.Commit> ours, Set<String> problems) {
-        Map<TopicPartition, ClusterView.Commit> theirs = kafka.commits(group, false);
-        Map<TopicPartition, ClusterView.Commit> moving = new HashMap<>();
-        ours.forEach((id, commit) -> catalog.find(id)
-                .filter(partition -> partition.isChecked && catalog.isOnKafka(id))
-                .ifPresent(partition -> {
-                    // An offset beyond Kafka's end would reset the consumer. In a skipped partition, this is Kafka's
-                    // end.
-                    long offset =
-                            partition.isSkipped ? partition.position : Math.min(commit.offset(), partition.position);
-                    ClusterView.Commit existing = theirs.get(id);
-                    if (existing != null && existing.offset() > offset) {
-                        // It was rewound here, or has worked there. Only the user knows which offset is right.
-                        problems.add(
-                                "group %s is further in topic %s on Kafka than here; delete its offsets in the cluster where they are wrong"
-                                        .formatted(group, id.topic()));
-                    } else {
-                        moving.put(id, new ClusterView.Commit(offset, commit.metadata()));
-                    }
-                }));
+    /** A topic that two applications' ids fit, as {@code billing} and {@code billing-v2}, counts for both. */
+    private Predicate<ReturnPartition> mayHoldOutputOf(GroupSnapshot group) {
+        return partition -> group.isNamedIn(partition.id.topic())
+                || StateTopics.streamsGroup(partition.id.topic(), streamsGroups).isEmpty();
+    }
+
+    private static String heldBy(TopicPartition partition, List<String> groups) {
+        return "group offsets stop following (%s%s), because %s has records that Kafka lacks, which may be their output; --topics can leave it out"
+                .formatted(
+                        String.join(", ", groups.subList(0, Math.min(MAX_NAMES, groups.size()))),
+                        groups.size() > MAX_NAMES ? " and " + (groups.size() - MAX_NAMES) + " more" : "",
+                        partition);
+    }
+
+    private void attempt(GroupSnapshot group, Runnable work) {
         try {
-            kafka.commit(group, moving);
+            work.run();
+        } catch (ClientException e) {
+            noteFailure(
+                    e,
+                    e.error() == ErrorCode.UNKNOWN_MEMBER_ID
+                            ? "group " + group.id() + " has members on Kafka, so its offsets cannot move; stop them"
+                            : "on Kafka, " + e.getMessage());
+        }
+    }
+
+    /** The group was rewound here, or has worked there. Only the user knows which offset is right. */
+    private boolean isFurther(
+            GroupSnapshot group,
+            TopicPartition id,
+            ClusterView.Commit ours,
+            Map<TopicPartition, ClusterView.Commit> theirs) {
+        if (theirs.getOrDefault(id, ours).offset() <= ours.offset()) {
+            return false;
+        }
+        String text =
+                "group %s is further in topic %s on Kafka than here; delete its offsets in the cluster where they are wrong"
+                        .formatted(group.id(), id.topic());
+        // Brokers up to 0.5.0 do not tell a link's copy from a group that commits without members.
+        if (catalog.staying(id).isPresent() && group.group().protocol().isEmpty()) {
+            warnings.accept(text);
+        } else {
+            problems.add(text);
+        }
+        return true;
+    }
+
+    private void commit(
+            GroupSnapshot group,
+            Map<TopicPartition, ClusterView.Commit> plan,
+            Map<TopicPartition, ClusterView.Commit> theirs) {
+        try {
+            kafka.commit(group.id(), plan);
         } catch (ClientException e) {
             // A group that never left Kafka refuses the commit, and does not need it.
-            if (e.retriable() || !theirs.entrySet().containsAll(moving.entrySet())) {
+            if (e.retriable() || !theirs.entrySet().containsAll(plan.entrySet())) {
                 throw e;
             }
         }

@@ -34,12 +34,16 @@ final class ReturnReader {
         this.here = here;
     }
 
-    /** Fetches once for each of these. Some get nothing if others fill the response. Returns its argument. */
-    List<PendingWrites> read(List<PendingWrites> wanted) {
+    /** Fetches once for each of these. Later ones get nothing if earlier ones fill the response. */
+    private void read(List<PendingWrites> wanted) {
         Map<TopicPartition, PendingWrites> byId = new HashMap<>();
         wanted.forEach(each -> byId.put(each.partition.id, each));
-        for (var response :
-                here.askLeaders(byId.keySet(), Short.MAX_VALUE, led -> request(led, byId), FetchResponse.class)) {
+        for (var response : here.askLeaders(
+                wanted.stream().map(each -> each.partition).toList(),
+                Short.MAX_VALUE,
+                led -> request(led, byId),
+                FetchResponse.class,
+                (partition, failure) -> Objects.requireNonNull(byId.get(partition.id)).readFailure = failure)) {
             ClientException.check(response.errorCode(), "reading this cluster", null);
             for (var topic : response.responses()) {
                 String name = here.directory().name(topic.topic(), topic.topicId());
@@ -49,26 +53,21 @@ final class ReturnReader {
                                 fetched));
             }
         }
-        return wanted;
     }
 
-    /** Reads what follows {@code current} on another thread, while this one does work that must not use this cluster. */
-    List<PendingWrites> readNextDuring(List<PendingWrites> current, Runnable work) {
-        List<PendingWrites> next = current.stream()
-                .filter(each -> each.end() < each.partition.end)
-                .map(each -> new PendingWrites(each.partition, each.end()))
-                .toList();
-        CompletableFuture<List<PendingWrites>> reading = next.isEmpty()
-                ? CompletableFuture.completedFuture(next)
-                : CompletableFuture.supplyAsync(() -> read(next));
+    /** Reads on another thread, while this one does work that must not use this cluster. */
+    void readDuring(List<PendingWrites> wanted, Runnable work) {
+        CompletableFuture<Void> reading = wanted.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> read(wanted));
         try {
             work.run();
-            return reading.join();
+            reading.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof ClientException failure ? failure : e;
         } finally {
             // Also after a failure, the other thread must be done with the client.
-            reading.exceptionally(failure -> next).join();
+            reading.exceptionally(failure -> null).join();
         }
     }
 
@@ -78,7 +77,7 @@ final class ReturnReader {
         for (long offset = start; offset < partition.end && partition.isOpen(); ) {
             PendingWrites pending = new PendingWrites(partition, offset);
             read(List.of(pending));
-            pending.blockIfUnreadable();
+            pending.reportFailure();
             work = work.then(pending.work());
             offset = pending.end();
             progress.run();
@@ -95,26 +94,30 @@ final class ReturnReader {
 
     private void take(PendingWrites pending, FetchResponse.Partition fetched) {
         ReturnPartition partition = pending.partition;
-        if (fetched.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
-            long start = here.starts(List.of(partition.id)).getOrDefault(partition.id, 0L);
-            if (start <= pending.end()) {
-                throw ClientException.network(partition.id + " has no offset " + pending.end() + " here");
-            } else if (partition.topic.isRepartition()) {
-                pending.fillTo(start);
-            } else {
-                pending.readFailure = ReturnPartition.expired(pending.end(), start);
-            }
-            return;
-        }
         try {
-            here.client.check(
-                    fetched.errorCode(), "reading " + partition.id, null, Operation.READ.onTopic(partition.id.topic()));
-            pending.add(fetched);
-        } catch (ClientException e) {
-            if (e.retriable() && e.error() != ErrorCode.CORRUPT_MESSAGE) {
-                throw e;
+            if (fetched.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
+                here.starts(List.of(partition), (same, failure) -> pending.readFailure = failure)
+                        .forEach((same, start) -> takeLogStart(pending, start));
+            } else {
+                here.client.check(
+                        fetched.errorCode(),
+                        "reading " + partition.id,
+                        null,
+                        Operation.READ.onTopic(partition.id.topic()));
+                pending.add(fetched);
             }
-            pending.readFailure = e.getMessage();
+        } catch (ClientException e) {
+            pending.readFailure =
+                    e.error() == ErrorCode.CORRUPT_MESSAGE ? ClientException.fatal(String.valueOf(e.getMessage())) : e;
         }
+    }
+
+    private static void takeLogStart(PendingWrites pending, long start) {
+        if (start <= pending.end()) {
+            throw ClientException.network(pending.partition.id + " has no offset " + pending.end() + " here");
+        } else if (!pending.partition.topic.isPurged()) {
+            throw ClientException.fatal(ReturnPartition.expired(pending.end(), start));
+        }
+        pending.purgeTo(start);
     }
 }

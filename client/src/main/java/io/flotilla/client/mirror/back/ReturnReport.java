@@ -3,6 +3,7 @@ package io.flotilla.client.mirror.back;
 import io.flotilla.client.TopicPartition;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ public record ReturnReport(
      * One partition.
      *
      * @param end the last stable offset here
+     * @param behind the offsets that remain to be copied; purged ones do not count
      * @param work what remains to be written; only a preview counts it
      * @param problem why it is blocked
      */
@@ -37,6 +39,7 @@ public record ReturnReport(
             long promotedAt,
             long kafkaEnd,
             long end,
+            long behind,
             Work work,
             @Nullable String problem) {}
 
@@ -82,10 +85,31 @@ public record ReturnReport(
         return partitions.stream().map(Partition::work).reduce(Work.NONE, Work::beside);
     }
 
+    /** Returns the offsets that remain to be copied, in all partitions that are not blocked. */
+    public long behind() {
+        return partitions.stream().mapToLong(Partition::behind).sum();
+    }
+
     public long count(State state) {
         return partitions.stream()
                 .filter(partition -> partition.state() == state)
                 .count();
+    }
+
+    /** Returns the blocked partitions with their causes, and then the other problems. */
+    public List<String> allProblems() {
+        Stream<String> blocked = partitions.stream()
+                .filter(each -> each.problem() != null)
+                .map(each -> each.id() + " is blocked: " + each.problem());
+        return Stream.concat(blocked, problems.stream()).toList();
+    }
+
+    ReturnReport plus(List<String> moreProblems) {
+        return new ReturnReport(
+                partitions,
+                groups,
+                Stream.concat(problems.stream(), moreProblems.stream()).toList(),
+                warnings);
     }
 
     public boolean isOk() {

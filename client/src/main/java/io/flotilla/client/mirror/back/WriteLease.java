@@ -15,7 +15,7 @@ import java.util.Map;
  * another copy has raised it. For one thread.
  */
 final class WriteLease {
-    private static final Duration LENGTH = Duration.ofSeconds(3);
+    static final Duration LENGTH = Duration.ofSeconds(3);
     private static final Duration RENEWAL = Duration.ofSeconds(1);
 
     private final KafkaClient kafka;

@@ -30,10 +30,15 @@ final class FetchedSide implements Side {
     private final RecordDigests digests;
 
     FetchedSide(KafkaClient client, TopicPartition partition, String name, byte[] secret) {
+        this(client, partition, name, secret, 0);
+    }
+
+    /** @param shift how much higher the records' offsets are on the other side */
+    FetchedSide(KafkaClient client, TopicPartition partition, String name, byte[] secret, long shift) {
         this.client = client;
         this.partition = partition;
         this.doing = "reading the " + name;
-        this.digests = new RecordDigests(secret, partition.toString(), MAX_DECOMPRESSED_BYTES);
+        this.digests = new RecordDigests(secret, partition.toString(), MAX_DECOMPRESSED_BYTES, shift);
     }
 
     @Override

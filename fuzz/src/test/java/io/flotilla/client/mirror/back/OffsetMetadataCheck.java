@@ -12,13 +12,15 @@ public final class OffsetMetadataCheck {
     private OffsetMetadataCheck() {}
 
     public static byte[] seed() {
-        return (TOPIC + " 999999999999999999").getBytes(UTF_8);
+        return (TOPIC + " 999999999999999999 5 7").getBytes(UTF_8);
     }
 
     public static void check(byte[] input) {
         String metadata = new String(input, UTF_8);
-        long offset = ReturnChecks.confirmedOffset(metadata, TOPIC);
-        Fuzz.check(
-                offset == -1 || metadata.matches(TOPIC + " 0*" + offset), "the metadata does not confirm this offset");
+        SavedProgress.parse(metadata, TOPIC)
+                .ifPresent(saved -> Fuzz.check(
+                        metadata.matches("%s 0*%d( 0*%d 0*%d)?"
+                                .formatted(TOPIC, saved.confirmed(), saved.shift(), saved.purgedTo())),
+                        "the metadata does not confirm this offset"));
     }
 }
