@@ -27,8 +27,8 @@
   @if(!visit.lacksLogin())
     <nav aria-label="Sections">
       @for(String name : java.util.List.of("Overview", "Brokers", "Topics", "Schemas", "Groups", "Transactions", "Clients", "Mirrors", "Backups", "Access"))
-        !{String path = switch (name) { case "Overview" -> "/"; case "Access" -> "/users"; default -> "/" + name.toLowerCase(java.util.Locale.ROOT); };}
-        @if(!name.matches("Overview|Brokers|Clients|Mirrors|Backups|Access") || visit.may().onCluster(Operation.DESCRIBE))
+        !{String path = switch (name) { case "Overview" -> "/"; case "Access" -> visit.may().onCluster(Operation.DESCRIBE) ? "/users" : "/quotas"; default -> "/" + name.toLowerCase(java.util.Locale.ROOT); };}
+        @if(!name.matches("Overview|Brokers|Clients|Mirrors") || visit.may().onCluster(Operation.DESCRIBE))
           <a href="${path}" aria-current="${name.equals(section) ? "page" : null}">${name}</a>
         @endif
       @endfor

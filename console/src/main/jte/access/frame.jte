@@ -8,9 +8,11 @@
 @template.layout(visit = visit, title = title, section = "Access", content = @`
   <div class="heading"><h1>Access</h1></div>
   <nav class="tabs" aria-label="Access">
-    @template.ui.tab(visit = visit, href = "/users", label = "Users", nested = true)
-    @template.ui.tab(visit = visit, href = "/acls", label = "ACLs", nested = true)
-    @if(visit.may().onCluster(Operation.DESCRIBE_CONFIGS))@template.ui.tab(visit = visit, href = "/quotas", label = "Quotas", nested = true)@endif
+    @if(visit.may().onCluster(Operation.DESCRIBE))
+      @template.ui.tab(visit = visit, href = "/users", label = "Users", nested = true)
+      @template.ui.tab(visit = visit, href = "/acls", label = "ACLs", nested = true)
+    @endif
+    @template.ui.tab(visit = visit, href = "/quotas", label = "Quotas", nested = true)
   </nav>
   <div class="stack">${content}</div>
 `)

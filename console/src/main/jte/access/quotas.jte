@@ -6,6 +6,7 @@
 @template.access.frame(visit = visit, title = "Quotas", content = @`
   @template.ui.missing(what = "the quotas", part = model)
   @if(!model.isMissing())
+    @if(!visit.may().onCluster(Operation.DESCRIBE_CONFIGS))<p class="muted">Without the right to list all quotas, you see those that can limit you.</p>@endif
     <section class="card">
       @if(model.get().total() > 0)
         <div class="table"><table>

@@ -1,5 +1,6 @@
 # What the restore commands ask before and after they restore. Since format version 6.
-# The metadata leader answers. Each request needs ALTER on the cluster.
+# The metadata leader answers. Each request needs ALTER on the cluster. For topics that this cluster deleted, DESCRIBE on them is
+# enough for the first two.
 
 # Sums up the saved partitions of a topic. Counts are of offsets.
 api 32140 DescribeSavedTopic versions 0 flexible 0+ forCommands onController

@@ -1,4 +1,5 @@
-# How far one broker has saved what it leads to the object store. Needs DESCRIBE on the cluster.
+# How far one broker has saved what it leads to the object store. Without DESCRIBE on the cluster, the sender gets only the
+# topics that it may describe, and neither alerts nor a spot check.
 # A lag is the age of the oldest unsaved change, and 0 if there is none.
 api 32076 DescribeBackup versions 0 flexible 0+ forCommands
 request
@@ -35,3 +36,4 @@ response
     cause          string          # in words
     untilMs        int64           # when the store gives up the first of the records
     lastUntilMs    int64           # and the last
+  limited          bool tag 21     # the sender lacks DESCRIBE on the cluster

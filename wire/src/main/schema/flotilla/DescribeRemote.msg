@@ -1,4 +1,5 @@
-# What one broker knows of the object store. Needs DESCRIBE on the cluster.
+# What one broker knows of the object store. Without DESCRIBE on the cluster, the sender gets only the topics that it may describe,
+# and no problem.
 api 32073 DescribeRemote versions 0 flexible 0+ forCommands
 request
   topicIds         []uuid

@@ -1,9 +1,11 @@
-# Lists one page of the topics in the object store that this cluster could restore. Any broker answers. Needs ALTER on the cluster.
+# Lists one page of the topics in the object store that this cluster could restore. Any broker answers.
+# Needs ALTER on the cluster, or the rights to undo the deletion of the named topic.
 api 32070 ListSavedTopics versions 0 flexible 0+ forCommands
 request
   cursor           string          # empty for the first page
   withDeleted      bool  tag 0     # also deleted topics in their waiting time
   forRescue        bool  tag 20    # the sources of RescueTopic instead, which include live topics and ended backups
+  name             string tag 21   # a sender without ALTER on the cluster gets only this cluster's topics of this name
 response
   errorCode        int16
   errorMessage     string? = null
@@ -23,3 +25,4 @@ response
     savedMs        int64           # 0 if the state cannot be read
     topics         int32
   formatVersion    int32 tag 1     # this cluster's; 0 from a release before version 5
+  limited          bool  tag 21    # the sender lacks ALTER on the cluster

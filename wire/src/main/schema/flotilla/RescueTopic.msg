@@ -1,5 +1,6 @@
 # Creates a topic under a new name from what the object store holds of another, which may still exist. Repeating it changes nothing.
-# Answered by the metadata leader. Needs ALTER on the cluster, and READ on the source.
+# Answered by the metadata leader. Needs READ on the source. It also needs ALTER on the cluster, or for a source in this cluster
+# DELETE on the source, and CREATE and WRITE on the new name.
 api 32130 RescueTopic versions 0 flexible 0+ forCommands onController
 request
   name               string        # of the source
@@ -9,6 +10,8 @@ request
   withDeleted        bool
   replicationFactor  int16 = -1    # -1: as saved
   dryRun             bool
+  retentionMs        int64 = -1 tag 0  # of the new topic
+  retentionBytes     int64 = -1 tag 1
 response
   errorCode          int16
   errorMessage       string? = null
@@ -21,3 +24,4 @@ response
     bytes            int64
     problems         []string      # name missing objects; once a copied partition has a leader, corrupt ones too
     warnings         []string      # name other offsets that it lacks
+  limitsRetention    bool tag 0    # the request set a retention; releases up to 0.5.0 ignore it

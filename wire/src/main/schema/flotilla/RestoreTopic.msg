@@ -1,5 +1,5 @@
 # Creates a topic from what another cluster saved in the object store. Repeating it changes nothing and gets the same partitions.
-# Answered by the metadata leader. Needs ALTER on the cluster.
+# Answered by the metadata leader. Needs ALTER on the cluster, or for a topic that this cluster deleted READ, DELETE, CREATE and WRITE on it.
 api 32071 RestoreTopic versions 0 flexible 0+ forCommands onController
 request
   name               string
@@ -32,3 +32,4 @@ response
     repeated         int64 tag 1   # how many offsets the group processes again
     skipped          int64 tag 2   # how many more it should, which were deleted
   offsetProblems     []string tag 10  # saved offsets that cannot be read
+  omitsGroups        bool  tag 21  # it leaves out the offsets of groups that the sender may not read

@@ -1,4 +1,4 @@
-# Has any broker read and check the next part of what a restore of its cluster would read. Needs DESCRIBE on the cluster.
+# Has any broker read and check the next part of what a restore of its cluster would read. Needs DESCRIBE on the cluster or the topic.
 api 32077 VerifyBackup versions 0 flexible 0+ forCommands
 request
   topicId          uuid            # zero for the cluster's state and its groups' progress

@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import io.flotilla.wire.frame.ErrorCode;
+import java.util.function.Supplier;
 
 /** A request that failed. The message tells a user what was tried and what came of it. No stack trace. */
 public final class ClientException extends RuntimeException {
@@ -70,6 +71,20 @@ public final class ClientException extends RuntimeException {
                 denial.doing(),
                 denial.user(),
                 new Right(operation, denial.right().resource(), denial.right().name()));
+    }
+
+    /**
+     * Runs a read that prepares a change for which only ALTER on the cluster suffices. A denial of DESCRIBE on the cluster then names
+     * that right, since granting DESCRIBE would not help.
+     */
+    public static <T> T beforeAlteringCluster(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (ClientException e) {
+            throw e.denial != null && e.denial.right().equals(Right.Operation.DESCRIBE.onCluster())
+                    ? denied(e.denial.doing(), e.denial.user(), Right.Operation.ALTER.onCluster())
+                    : e;
+        }
     }
 
     /** The broker could not be talked to. */

@@ -71,13 +71,20 @@ public record Right(Operation operation, Resource resource, String name) {
     }
 
     /**
-     * Says that a user lacks this right, and which command grants it.
+     * Says that a user lacks this right, and what to do.
      *
      * @param user the principal without {@code User:}, or null if only the broker knows it
      */
     public String lackedBy(@Nullable String user) {
         String lack = (user == null ? "the user" : "User:" + printable(user)) + " lacks " + this;
-        return lack + "; an administrator grants it with `" + command(user) + "`";
+        return lack + "; " + remedy(user);
+    }
+
+    /** Says what to do about the lack. It never advises ALTER on the cluster, with which a user can grant itself every right. */
+    public String remedy(@Nullable String user) {
+        return equals(Operation.ALTER.onCluster())
+                ? "only administrators should have that right, so ask an administrator to do this"
+                : "an administrator grants it with `" + command(user) + "`";
     }
 
     /** Returns the command that grants this right to a user, who is named as for {@link #lackedBy}. */

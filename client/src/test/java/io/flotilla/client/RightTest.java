@@ -16,7 +16,8 @@ class RightTest {
                                 + " `flotilla acl create --user bob --operation WRITE --topic orders` (TOPIC_AUTHORIZATION_FAILED)");
         assertThat(Operation.ALTER.onCluster().lackedBy(null))
                 .startsWith("the user lacks ALTER on the cluster;")
-                .endsWith("--user NAME --operation ALTER --cluster`");
+                .endsWith("so ask an administrator to do this")
+                .doesNotContain("acl create");
     }
 
     @Test

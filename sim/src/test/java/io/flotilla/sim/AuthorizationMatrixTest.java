@@ -104,7 +104,10 @@ class AuthorizationMatrixTest {
                         new Right(Operation.ALTER, ResourceType.CLUSTER)),
                 List.of());
         for (Row row : RequiredRights.all()) {
-            if (row.rights().stream().anyMatch(right -> right.type() == ResourceType.TOPIC)) {
+            // ALTER includes DESCRIBE.
+            boolean allowed = row.alternatives().contains(RequiredRights.cluster(Operation.ALTER))
+                    || row.alternatives().contains(RequiredRights.cluster(Operation.DESCRIBE));
+            if (!allowed && row.rights().stream().anyMatch(right -> right.type() == ResourceType.TOPIC)) {
                 for (int version : row.versions()) {
                     assertThat(ask(client, row, new Target("absent", id), version))
                             .as("%s v%d", row, version)

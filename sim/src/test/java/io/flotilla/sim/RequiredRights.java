@@ -37,7 +37,6 @@ import io.flotilla.wire.message.DeleteGroupsRequest;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.DescribeAclsRequest;
-import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBalanceRequest;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeClientMetricsRequest;
@@ -50,7 +49,6 @@ import io.flotilla.wire.message.DescribeMemoryRequest;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
 import io.flotilla.wire.message.DescribeProducersRequest;
 import io.flotilla.wire.message.DescribeQuorumRequest;
-import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
 import io.flotilla.wire.message.DescribeTopicPartitionsRequest;
@@ -717,6 +715,14 @@ final class RequiredRights {
                         (topic, version) -> ListSavedTopicsRequest.builder().build(),
                         cluster(ALTER)),
                 row(
+                                "ListSavedTopics by name",
+                                (topic, version) -> ListSavedTopicsRequest.builder()
+                                        .name(topic.name())
+                                        .build(),
+                                topic(READ),
+                                topic(DELETE))
+                        .or(cluster(ALTER)),
+                row(
                         "RestoreTopic",
                         (topic, version) ->
                                 RestoreTopicRequest.builder().name(topic.name()).build(),
@@ -756,16 +762,15 @@ final class RequiredRights {
                                 .build(),
                         topic(READ)),
                 row(
-                        "DescribeBackup",
-                        (topic, version) -> DescribeBackupRequest.builder().build(),
-                        cluster(DESCRIBE)),
+                                "VerifyBackup of a topic",
+                                (topic, version) -> VerifyBackupRequest.builder()
+                                        .topicId(topic.id())
+                                        .build(),
+                                topic(DESCRIBE))
+                        .or(cluster(DESCRIBE)),
                 row(
                         "VerifyBackup",
                         (topic, version) -> VerifyBackupRequest.builder().build(),
-                        cluster(DESCRIBE)),
-                row(
-                        "DescribeRemote",
-                        (topic, version) -> DescribeRemoteRequest.builder().build(),
                         cluster(DESCRIBE)),
                 row(
                         "AlterMirror",

@@ -113,7 +113,9 @@ class RescueTest {
                         "rescued",
                         true,
                         (short) -1,
-                        false),
+                        false,
+                        -1,
+                        -1),
                 RescueTopicResponse.class);
         run(2_000);
         return response;

@@ -238,7 +238,13 @@ public final class ClusterController implements StateMachine {
     /** Creates a topic whose partitions have their base in the object store. */
     public Outcome<CreateTopicsResponse.Topic> restoreTopic(
             CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
-        return topicCreation().restore(topic, restore, validateOnly);
+        return restoreTopic(topic, restore, validateOnly, false);
+    }
+
+    /** With {@code underRules}, the topic must pass the topic rules like a new one. */
+    public Outcome<CreateTopicsResponse.Topic> restoreTopic(
+            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly, boolean underRules) {
+        return topicCreation().restore(topic, restore, validateOnly, underRules ? policy() : TopicPolicy.NONE);
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {

@@ -106,7 +106,7 @@ final class TopicCreation {
 
     /** Creates a topic with the id of a restore. The restore's record comes first, so no image has the topic without it. */
     Outcome<CreateTopicsResponse.Topic> restore(
-            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
+            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly, TopicPolicy policy) {
         restoring = true;
         UUID source = restore.sourceTopicId();
         MetadataImage image = state.image();
@@ -119,15 +119,20 @@ final class TopicCreation {
                     topic.name(),
                     new Refusal(ErrorCode.INVALID_REQUEST, "The deleted topic '" + topic.name() + "' " + why)));
         }
-        return createAfter(restore, restore.topicId(), topic, validateOnly);
+        return createAfter(restore, restore.topicId(), topic, validateOnly, policy);
     }
 
     /** Creates a topic in one batch behind a record about its id. It copies an existing topic, so no topic rule applies. */
     Outcome<CreateTopicsResponse.Topic> createAfter(
             Message first, UUID id, CreateTopicsRequest.Topic topic, boolean validateOnly) {
+        return createAfter(first, id, topic, validateOnly, TopicPolicy.NONE);
+    }
+
+    private Outcome<CreateTopicsResponse.Topic> createAfter(
+            Message first, UUID id, CreateTopicsRequest.Topic topic, boolean validateOnly, TopicPolicy policy) {
         records.add(RecordType.encode(first));
         CreateTopicsResponse.Topic result =
-                createOrRefuse(topic, () -> id, validateOnly, MutationQuota.unlimited(), TopicPolicy.NONE);
+                createOrRefuse(topic, () -> id, validateOnly, MutationQuota.unlimited(), policy);
         return validateOnly || result.errorCode() != ErrorCode.NONE.code()
                 ? Outcome.read(result)
                 : new Outcome<>(records, result);

@@ -6,6 +6,8 @@ import io.flotilla.wire.message.ClusterQuotaRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -47,6 +49,24 @@ public record QuotaTable(TreePMap<QuotaEntity, TreePMap<QuotaKey, Double>> entit
     public static ClusterQuotaRecord record(QuotaEntity entity, QuotaKey key, @Nullable Double value) {
         return new ClusterQuotaRecord(
                 entity.user(), entity.clientId(), entity.ip(), key.title(), value == null ? 0 : value, value == null);
+    }
+
+    /**
+     * Returns the quotas that can limit a user at an address. Of those for single client ids, it has only the user's own and those for
+     * {@code clientId}, since the others name other users' applications.
+     */
+    public List<ClusterQuotaRecord> applyingTo(String user, String clientId, String ip) {
+        Stream<String> ownClients = entities.keySet().stream()
+                .filter(entity -> user.equals(entity.user()))
+                .map(QuotaEntity::clientId)
+                .filter(Objects::nonNull);
+        Stream<Limit> ofClients = Stream.concat(Stream.of(DEFAULT, clientId), ownClients)
+                .flatMap(client ->
+                        Stream.of(QuotaKey.values()).flatMap(key -> Stream.ofNullable(forClient(key, user, client))));
+        return Stream.concat(ofClients, Stream.ofNullable(forIp(ip)))
+                .map(limit -> record(limit.entity(), limit.key(), limit.value()))
+                .distinct()
+                .toList();
     }
 
     /** Returns the most specific quota of a client, in Kafka's order of precedence; null if it has none. */

@@ -26,10 +26,16 @@ public final class SavedTopicSummary {
 
     /** Fails with {@link io.flotilla.broker.request.ApiException}. A topic that the store lacks has no records. */
     public static CompletableFuture<DescribeSavedTopicResponse> read(
-            RemoteCalls store, String clusterId, UUID topicId, long nowMs) {
+            RemoteCalls store, RestoreRights rights, String clusterId, UUID topicId, long nowMs) {
         return store.run(objects -> new Backups(objects)
                         .topic(clusterId, topicId)
                         .orElse(SavedTopic.builder().build()))
+                .thenApply(topic -> {
+                    if (topic.partitions() > 0) {
+                        rights.requireDescribe(topic.name());
+                    }
+                    return topic;
+                })
                 .thenCompose(topic -> Futures.gather(
                         IntStream.range(0, topic.partitions())
                                 .mapToObj(number -> new Origin(clusterId, topicId, number))

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 
 /**
  * One restore of a topic under a new name, on the metadata leader, in the same order as a {@link TopicRestore}. The new topic keeps its
- * records for good. It takes none of the source's settings, which may be the mistake, or feed a table.
+ * records for good, unless the request sets a retention. It takes none of the source's settings, which may be the mistake, or feed a table.
  *
  * @param nowMs in milliseconds since the epoch
  */
@@ -44,6 +44,7 @@ public record TopicRescue(
         MetadataImage image,
         ConfigLayers layers,
         long nowMs,
+        RestoreRights rights,
         RescueTopicRequest request) {
     /** Runs the rescue, and gives the topic this id. Fails with {@link ApiException}. */
     public CompletableFuture<RescueTopicResponse> run(UUID newId) {
@@ -124,8 +125,10 @@ public record TopicRescue(
                 .replicationFactor(
                         request.replicationFactor() < 0 ? saved.replicationFactor() : request.replicationFactor())
                 .configs(List.of(
-                        new CreateTopicsRequest.Config(TopicProperties.RETENTION_MS.name(), "-1"),
-                        new CreateTopicsRequest.Config(TopicProperties.RETENTION_BYTES.name(), "-1"),
+                        new CreateTopicsRequest.Config(
+                                TopicProperties.RETENTION_MS.name(), String.valueOf(request.retentionMs())),
+                        new CreateTopicsRequest.Config(
+                                TopicProperties.RETENTION_BYTES.name(), String.valueOf(request.retentionBytes())),
                         new CreateTopicsRequest.Config(TopicProperties.CLEANUP_POLICY.name(), "delete"),
                         new CreateTopicsRequest.Config(TopicProperties.BACKUP.name(), "true"),
                         new CreateTopicsRequest.Config(
@@ -133,14 +136,16 @@ public record TopicRescue(
                 .build();
         return TopicRestore.create(
                 controller,
+                rights,
                 topic,
                 new ClusterRestoreRecord(id, sourceMark(), saved.partitions(), List.of()),
                 validateOnly);
     }
 
-    private static RescueTopicResponse respond(boolean existed, List<RestorePoint> bases) {
+    private RescueTopicResponse respond(boolean existed, List<RestorePoint> bases) {
         return RescueTopicResponse.builder()
                 .existed(existed)
+                .limitsRetention(request.retentionMs() != -1 || request.retentionBytes() != -1)
                 .tiered(isTiered(bases))
                 .partitions(bases.stream()
                         .map(base -> new Partition(

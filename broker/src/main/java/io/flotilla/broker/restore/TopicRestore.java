@@ -47,13 +47,19 @@ public final class TopicRestore {
     private final RemoteCalls store;
     private final MetadataLeader controller;
     private final MetadataImage image;
+    private final RestoreRights rights;
     private final RestoreTopicRequest request;
 
     public TopicRestore(
-            RemoteCalls store, MetadataLeader controller, MetadataImage image, RestoreTopicRequest request) {
+            RemoteCalls store,
+            MetadataLeader controller,
+            MetadataImage image,
+            RestoreRights rights,
+            RestoreTopicRequest request) {
         this.store = store;
         this.controller = controller;
         this.image = image;
+        this.rights = rights;
         this.request = request;
     }
 
@@ -149,20 +155,22 @@ public final class TopicRestore {
     private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic) {
         ClusterRestoreRecord restore =
                 new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions(), List.of());
-        return create(controller, topic, restore, true)
+        return create(controller, rights, topic, restore, true)
                 .thenCompose(valid -> Futures.gather(
                         numbers(restore), partition -> store.run(objects -> adopt(objects, newId, partition))))
-                .thenCompose(partitions -> create(controller, topic, withEnds(restore, partitions), request.dryRun())
-                        .thenApply(created -> partitions));
+                .thenCompose(
+                        partitions -> create(controller, rights, topic, withEnds(restore, partitions), request.dryRun())
+                                .thenApply(created -> partitions));
     }
 
     static CompletableFuture<Void> create(
             MetadataLeader controller,
+            RestoreRights rights,
             CreateTopicsRequest.Topic topic,
             ClusterRestoreRecord restore,
             boolean validateOnly) {
         return controller
-                .run(machine -> machine.restoreTopic(topic, restore, validateOnly))
+                .run(machine -> machine.restoreTopic(topic, restore, validateOnly, !rights.isAdministrator()))
                 .thenAccept(result -> {
                     if (result.errorCode() != ErrorCode.NONE.code()) {
                         throw new ApiException(ErrorCode.of(result.errorCode()), result.errorMessage());
@@ -253,10 +261,12 @@ public final class TopicRestore {
                 }
             }
         }
+        boolean omitsGroups = offsets.removeIf(offset -> !rights.mayRestoreGroup(offset.group()));
         return RestoreTopicResponse.builder()
                 .existed(existed)
                 .partitions(partitions)
                 .offsets(offsets)
+                .omitsGroups(omitsGroups)
                 .offsetProblems(folders.stream()
                         .map(OffsetFolders.Folder::problem)
                         .filter(Objects::nonNull)

@@ -92,7 +92,9 @@ public final class QuotaCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Say what to do: list, create or delete.");
     }
 
-    @Command(name = "list", description = "List all quotas, or those that match the options.")
+    @Command(
+            name = "list",
+            description = "List the quotas that match the options. Users without the right see their own.")
     void list(
             @Mixin BootstrapOption cluster,
             @Mixin EntityOptions entity,
@@ -100,14 +102,15 @@ public final class QuotaCommand implements Runnable {
         List<Entity> parts = entity.parts();
         try (KafkaClient client = cluster.connect()) {
             Listing listing = new Listing("entity", "quota", "value");
-            new Quotas(client)
-                    .list(parts, false).stream()
-                            .sorted(Comparator.comparing(QuotaCommand::entityOf))
-                            .forEach(entry -> entry.values()
-                                    .forEach(quota -> listing.row(
-                                            json ? fieldsOf(entry) : entityOf(entry),
-                                            quota.key(),
-                                            plain(quota.value()))));
+            Quotas.Visible quotas = new Quotas(client).visible(parts);
+            if (quotas.onlyOwn()) {
+                spec.commandLine().getErr().println("note: these are only the quotas that can limit you");
+            }
+            quotas.entries().stream()
+                    .sorted(Comparator.comparing(QuotaCommand::entityOf))
+                    .forEach(entry -> entry.values()
+                            .forEach(quota -> listing.row(
+                                    json ? fieldsOf(entry) : entityOf(entry), quota.key(), plain(quota.value()))));
             listing.print(spec.commandLine().getOut(), json);
         }
     }

@@ -8,6 +8,7 @@ import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.Users;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.sasl.ScramMechanism;
@@ -97,7 +98,7 @@ public final class UserCommand implements Runnable {
         Map<String, String> properties = out == null ? new HashMap<>() : cluster.propertiesFor(name, password);
         try (KafkaClient client = cluster.connect()) {
             Users users = new Users(client);
-            boolean exists = users.list().containsKey(name);
+            boolean exists = ClientException.beforeAlteringCluster(users::list).containsKey(name);
             if (exists && !replace) {
                 throw new CommandException("user " + name + " exists; to change the password, add --replace");
             }

@@ -73,7 +73,8 @@ final class UserImportCommand implements Callable<Integer> {
         Map<String, List<StoredCredential>> found = read().users(this::warn);
         try (KafkaClient client = cluster.connect()) {
             Users users = new Users(client);
-            Set<String> existing = users.list().keySet();
+            Set<String> existing =
+                    ClientException.beforeAlteringCluster(users::list).keySet();
             AccessExplainer explainer = new AccessExplainer(client);
             Map<String, List<StoredCredential>> chosen = new TreeMap<>();
             Listing listing = new Listing("user", "mechanisms", "action", "superUser");

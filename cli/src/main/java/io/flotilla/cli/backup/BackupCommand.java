@@ -12,6 +12,7 @@ import io.flotilla.client.backup.BackupVerification.Result;
 import io.flotilla.client.backup.ClusterBackup;
 import io.flotilla.client.backup.TopicBackup;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.Topics;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -73,8 +74,9 @@ public final class BackupCommand implements Runnable {
                     "problems",
                     result.problems())));
         } else if (intact) {
-            out().println("The backup is intact: the cluster's state, and " + Amounts.bytes(result.bytes())
-                    + " of records in " + Amounts.count(result.partitions(), "partition"));
+            out().println("The backup is intact: " + (result.withState() ? "the cluster's state, and " : "")
+                    + Amounts.bytes(result.bytes()) + " of records in "
+                    + Amounts.count(result.partitions(), "partition"));
         } else {
             result.problems().forEach(problem -> out().println(Escapes.line(problem)));
         }
@@ -93,6 +95,10 @@ public final class BackupCommand implements Runnable {
             if (!backup.hasStore()) {
                 throw new CommandException(ClusterBackup.NO_STORE);
             }
+            if (topic != null && backup.limited()) {
+                // Tells a missing right from a missing topic.
+                new Topics(client).describe(topic);
+            }
             List<TopicBackup> topics = topic == null ? backup.savedTopics() : List.of(saved(backup, topic));
             return new BackupVerification(
                             client,
@@ -101,7 +107,7 @@ public final class BackupCommand implements Runnable {
                                     Duration.ofNanos(System.nanoTime() - start),
                                     fraction,
                                     Amounts.bytes(bytes) + " checked"))
-                    .run();
+                    .run(!backup.limited());
         }
     }
 

@@ -59,6 +59,7 @@ final class ClusterRestoreCommand implements Runnable {
         new Usage(spec).require(!(yes && dryRun), "Give either --yes or --dry-run.");
         options.run(
                 () -> parent.connect(cluster),
+                null,
                 !yes,
                 (saved, restore) -> new ClusterRestore(restore, saved.chooseCluster(options.from())).run(),
                 json ? this::printJson : this::print);

@@ -5,6 +5,7 @@ import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.OwnRegistry;
 import io.flotilla.client.connection.ClientSecurity;
+import io.flotilla.client.connection.ClusterRights;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.schemas.client.RegistryClient;
 import io.flotilla.schemas.client.RegistryHttp;
@@ -58,7 +59,8 @@ public final class Registries {
         return configured(null, cluster).or(() -> {
             try (KafkaClient client = cluster.connect()) {
                 client.brokers().onMissingPart(warnings);
-                List<String> urls = OwnRegistry.mayFind(client) ? OwnRegistry.urls(client, security()) : List.of();
+                List<String> urls =
+                        ClusterRights.mayDescribeConfigs(client) ? OwnRegistry.urls(client, security()) : List.of();
                 return urls.isEmpty() ? Optional.empty() : Optional.of(own(urls));
             }
         });

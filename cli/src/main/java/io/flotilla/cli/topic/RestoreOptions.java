@@ -94,6 +94,7 @@ public final class RestoreOptions {
     /** Lists the store, does the work and prints its result. Then it throws {@link CommandException} if anything was not restored. */
     public <T> void run(
             Supplier<KafkaClient> connect,
+            @Nullable String topic,
             boolean dryRun,
             BiFunction<SavedTopics, Restore, T> work,
             Consumer<T> print) {
@@ -106,7 +107,7 @@ public final class RestoreOptions {
         T result;
         try (KafkaClient client = connect.get();
                 ProgressLine line = new ProgressLine(err, Terminal.shows("stderr"))) {
-            SavedTopics saved = SavedTopics.read(client);
+            SavedTopics saved = SavedTopics.read(client, topic);
             if (beforeRecovery && !FormatGate.SUPERSEDED_GENERATIONS.isOpenAt(saved.formatVersion())) {
                 throw new CommandException("--before-recovery needs a cluster at format version "
                         + FormatGate.SUPERSEDED_GENERATIONS.since());

@@ -10,6 +10,7 @@ import io.flotilla.cli.options.TopicSelection;
 import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.partition.MoveCommand;
 import io.flotilla.client.Amounts;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.RetentionLoss;
 import io.flotilla.client.admin.TopicChange;
@@ -88,7 +89,8 @@ final class TopicAlterCommand implements Runnable {
             }
             Set<TopicPartition> moving = new LinkedHashSet<>();
             Bulk.forEach(spec, "topics", topics, topic -> {
-                TopicChange change = TopicChange.plan(client, topic, settings.change(), partitions, replicationFactor);
+                TopicChange change = ClientException.beforeAlteringCluster(
+                        () -> TopicChange.plan(client, topic, settings.change(), partitions, replicationFactor));
                 change.apply();
                 print(topic, change);
                 new HoldWarnings(client, topic, spec)

@@ -14,8 +14,10 @@ import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
 import io.flotilla.wire.message.RestoreTopicResponse.Partition;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,9 @@ import picocli.CommandLine.Spec;
         description =
                 "Restore another cluster's topics or a deleted topic from the object store, with schemas and groups' offsets.")
 final class TopicRestoreCommand implements Runnable {
+    private static final String RETENTION_MS = "retention.ms";
+    private static final String RETENTION_BYTES = "retention.bytes";
+
     @Spec
     private CommandSpec spec;
 
@@ -57,6 +62,13 @@ final class TopicRestoreCommand implements Runnable {
             description = "Include the deleted records that the store still keeps. Needs --as.")
     private boolean withDeleted;
 
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "NAME=VALUE",
+            description =
+                    "With --as: set retention.ms or retention.bytes, as a topic rule may demand. Records beyond it expire at once.")
+    private Map<String, String> retention = new LinkedHashMap<>();
+
     @Mixin
     private RestoreOptions options;
 
@@ -78,7 +90,23 @@ final class TopicRestoreCommand implements Runnable {
                 .require(
                         newName != null || !withDeleted,
                         "--with-deleted needs a new name for the topic: add --as NAME.");
-        options.run(cluster::connect, dryRun, this::restore, this::print);
+        new Usage(spec)
+                .require(
+                        retention.isEmpty()
+                                || (newName != null
+                                        && Set.of(RETENTION_MS, RETENTION_BYTES).containsAll(retention.keySet())),
+                        "--config needs --as, and takes only retention.ms and retention.bytes.");
+        options.run(cluster::connect, topic, dryRun, this::restore, this::print);
+    }
+
+    /** Returns -1, for no limit, unless the user gave the setting. */
+    private long limit(String setting) {
+        String value = new Usage(spec).plain(retention).getOrDefault(setting, "-1");
+        new Usage(spec)
+                .require(
+                        value.matches("-1|\\d{1,18}"),
+                        setting + " must be an amount such as 7d or 1GiB, or -1, not '" + value + "'.");
+        return Long.parseLong(value);
     }
 
     private Restored rescue(Rescue rescue, String name) {
@@ -94,7 +122,8 @@ final class TopicRestoreCommand implements Runnable {
 
     private Restored restore(SavedTopics saved, Restore restore) {
         if (topic != null && newName != null) {
-            return rescue(new Rescue(restore, newName, withDeleted), topic);
+            return rescue(
+                    new Rescue(restore, newName, withDeleted, limit(RETENTION_MS), limit(RETENTION_BYTES)), topic);
         }
         List<Topic> topics = saved.choose(topic, options.from());
         RestoreGuard guard = new RestoreGuard(
@@ -149,7 +178,7 @@ final class TopicRestoreCommand implements Runnable {
                 saved.clusterId(),
                 newName == null
                         ? "with the offsets of " + Amounts.count(result.groups().size(), "group")
-                        : "as " + newName + " with unlimited retention");
+                        : "as " + newName + (retention.isEmpty() ? " with unlimited retention" : ""));
         partitions(result).print(out, false);
     }
 

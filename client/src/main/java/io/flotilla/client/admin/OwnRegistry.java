@@ -5,7 +5,6 @@ import io.flotilla.client.connection.BrokerSurvey;
 import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.HostPort;
-import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.List;
 import java.util.Objects;
@@ -17,19 +16,10 @@ import org.jspecify.annotations.NullMarked;
 public final class OwnRegistry {
     public static final String LISTENER = "schema.registry.listener";
 
-    private static final int DESCRIBE_CONFIGS = 1 << 10;
     private static final int MAX_URLS = 3;
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|::1");
 
     private OwnRegistry() {}
-
-    /** Whether the user has the right that {@link #urls} needs. Asking leaves no denial in the audit log. */
-    public static boolean mayFind(KafkaClient client) {
-        DescribeClusterRequest request = DescribeClusterRequest.builder()
-                .includeClusterAuthorizedOperations(true)
-                .build();
-        return (client.call(request).clusterAuthorizedOperations() & DESCRIBE_CONFIGS) != 0;
-    }
 
     /**
      * Returns its URLs at up to three brokers; none if it is off.

@@ -19,7 +19,7 @@ public final class BackupVerification {
      * @param bytes of the batches that passed
      * @param problems what a restore would lack, and why
      */
-    public record Result(int partitions, long bytes, List<String> problems) {}
+    public record Result(boolean withState, int partitions, long bytes, List<String> problems) {}
 
     private final KafkaClient client;
     private final List<TopicBackup> topics;
@@ -36,16 +36,18 @@ public final class BackupVerification {
         this.partitions = topics.stream().mapToInt(TopicBackup::partitions).sum();
     }
 
-    /** Checks the cluster's state, and each partition as far as it was saved when its turn came. */
-    public Result run() {
-        problems.addAll(call(VerifyBackupRequest.builder().build()).problems());
+    /** Checks each partition as far as it was saved when its turn came. The cluster's state needs DESCRIBE on the cluster. */
+    public Result run(boolean withState) {
+        if (withState) {
+            problems.addAll(call(VerifyBackupRequest.builder().build()).problems());
+        }
         for (TopicBackup topic : topics) {
             for (int partition = 0; partition < topic.partitions(); partition++) {
                 verify(topic, partition);
                 finished++;
             }
         }
-        return new Result(partitions, bytes, List.copyOf(problems));
+        return new Result(withState, partitions, bytes, List.copyOf(problems));
     }
 
     private void verify(TopicBackup topic, int partition) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * What a cluster has saved to its object store. A lag is the age of the oldest unsaved change in milliseconds, 0 if there is none, and
  * null if no broker could tell.
  *
+ * @param limited whether it has only the topics that the user may describe
  * @param clusterLagMs of topics' definitions, ACLs, quotas and settings
  * @param groupsLagMs of groups' progress
  * @param topics the worst first, then by name
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterBackup(
         boolean hasStore,
+        boolean limited,
         @Nullable Long clusterLagMs,
         @Nullable Long groupsLagMs,
         boolean savesUsers,
@@ -43,7 +45,7 @@ public record ClusterBackup(
             "Nothing is saved, because this cluster has no object store. Set remote.log.storage.system.enable=true and"
                     + " remote.storage.url on every broker.";
 
-    /** Asks every broker. Throws {@link ClientException} if none answers, or the user may not describe the cluster. */
+    /** Asks every broker. Throws {@link ClientException} if none answers, or one of 0.5.0 denies the request. */
     public static ClusterBackup read(KafkaClient client) {
         return read(client, true);
     }
@@ -70,6 +72,7 @@ public record ClusterBackup(
                 .orElseThrow();
         return new ClusterBackup(
                 leader.hasStore(),
+                leader.limited(),
                 leader.clusterLagMs() < 0 ? null : leader.clusterLagMs(),
                 leader.hasStore() && survey.failures().isEmpty() ? groupsLagMs : null,
                 leader.savesUsers(),

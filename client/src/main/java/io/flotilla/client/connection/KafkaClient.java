@@ -428,7 +428,7 @@ public final class KafkaClient implements AutoCloseable {
         switches++;
     }
 
-    private BrokerConnection anyConnection() {
+    BrokerConnection anyConnection() {
         if (any != null && any.isOpen()) {
             return any;
         }

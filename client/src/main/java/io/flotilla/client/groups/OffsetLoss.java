@@ -4,6 +4,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
+import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,6 +28,10 @@ public final class OffsetLoss {
         try {
             return new Groups(client).find(id).map(OffsetLoss::ofDeletion).orElse(Preview.HARMLESS);
         } catch (ClientException e) {
+            if (e.error() == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+                // DELETE includes DESCRIBE, so the broker will deny the deletion too.
+                return Preview.HARMLESS;
+            }
             // The deletion reports the failure if it meets it too.
             return deletion("Group " + id + " is deleted with its offsets, which could not be read.");
         }

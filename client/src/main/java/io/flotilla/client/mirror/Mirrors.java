@@ -4,6 +4,7 @@ import io.flotilla.client.ClientException;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerSurvey;
+import io.flotilla.client.connection.ClusterRights;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterMirrorRequest;
@@ -139,7 +140,7 @@ public final class Mirrors {
 
     /** Returns what a topic mirrors or mirrored. Empty also if the user lacks the right, or the cluster cannot mirror. */
     public Optional<Origin> origin(String topic) {
-        if (obstacle().isPresent()) {
+        if (obstacle().isPresent() || !client.retrying(() -> ClusterRights.mayDescribe(client))) {
             return Optional.empty();
         }
         try {

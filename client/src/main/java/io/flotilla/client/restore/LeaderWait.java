@@ -3,7 +3,10 @@ package io.flotilla.client.restore;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.ReplicaReports;
+import io.flotilla.client.connection.ClusterRights;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.topics.TopicDirectory;
+import io.flotilla.wire.message.DescribeTopicSizesRequest;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +39,11 @@ record LeaderWait(KafkaClient client, Progress progress) {
                 return List.of();
             }
             if (poll % POLLS_PER_REPORT == 0) {
-                addReasons(now);
+                if (client.retrying(() -> ClusterRights.mayDescribe(client))) {
+                    addReasons(now);
+                } else {
+                    addDownloads(now, found);
+                }
                 changedNanos = now.equals(waiting) ? changedNanos : System.nanoTime();
                 waiting = now;
                 int all = found.stream()
@@ -50,6 +57,22 @@ record LeaderWait(KafkaClient client, Progress progress) {
             KafkaClient.pause(POLL_MS);
         }
         return waiting.entrySet().stream().map(LeaderWait::describe).toList();
+    }
+
+    /** For a user who may not describe the cluster. */
+    private void addDownloads(Map<TopicPartition, List<String>> leaderless, List<MetadataResponse.Topic> topics) {
+        TopicDirectory directory = new TopicDirectory(topics);
+        var request = new DescribeTopicSizesRequest(
+                topics.stream().map(MetadataResponse.Topic::topicId).toList());
+        client.brokers().askAll(probe -> probe.ask(request)).answers().values().stream()
+                .flatMap(answer -> answer.downloads().stream())
+                .forEach(download -> {
+                    List<String> reasons = leaderless.get(
+                            new TopicPartition(directory.name("", download.topicId()), download.partition()));
+                    if (reasons != null) {
+                        reasons.add(download.progress());
+                    }
+                });
     }
 
     private void addReasons(Map<TopicPartition, List<String>> leaderless) {

@@ -1,7 +1,6 @@
 package io.flotilla.client.restore;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
@@ -21,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * throw {@link ClientException}.
  *
  * @param withDeleted also the deleted records that the store still keeps
+ * @param retentionMs of the new topic; -1 for no limit. Likewise {@code retentionBytes}
  */
-public record Rescue(Restore restore, String newName, boolean withDeleted) {
+public record Rescue(Restore restore, String newName, boolean withDeleted, long retentionMs, long retentionBytes) {
     /**
      * Chooses the source, and prefers this cluster's own topics.
      *
@@ -35,7 +35,7 @@ public record Rescue(Restore restore, String newName, boolean withDeleted) {
             throw ClientException.fatal("--as and --before-recovery exclude each other");
         }
         List<Topic> found = SavedTopics.preferring(
-                SavedTopics.read(restore.client, true).topics().stream()
+                SavedTopics.read(restore.client, name, true).topics().stream()
                         .filter(topic -> topic.name().equals(name))
                         .filter(topic -> Source.of(topic).matches(from)
                                 || Uuids.text(topic.topicId()).equals(from))
@@ -60,6 +60,11 @@ public record Rescue(Restore restore, String newName, boolean withDeleted) {
     /** Creates the topic, and waits until the brokers serve it. */
     public Restore.Result run(Topic source) {
         RescueTopicResponse response = ask(source, restore.options.dryRun());
+        if ((retentionMs != -1 || retentionBytes != -1) && !response.limitsRetention()) {
+            restore.problems()
+                    .add(
+                            "brokers of release 0.5.0 or older ignore --config; set the retention with `flotilla topic alter`");
+        }
         if (response.tiered() && !source.own()) {
             restore.warnings()
                     .add("topic " + newName + " reads the objects of cluster " + source.clusterId()
@@ -90,17 +95,19 @@ public record Rescue(Restore restore, String newName, boolean withDeleted) {
                 newName,
                 withDeleted,
                 Objects.requireNonNullElse(restore.options.replicationFactor(), (short) -1),
-                dryRun);
+                dryRun,
+                retentionMs,
+                retentionBytes);
         RescueTopicResponse rescued = client.retrying(() -> {
             RescueTopicResponse response = client.call(request);
-            if (response.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
-                throw ClientException.fatal(String.valueOf(response.errorMessage()));
-            }
-            client.check(
+            String message = response.errorMessage();
+            boolean breaksRule = response.errorCode() == ErrorCode.POLICY_VIOLATION.code()
+                    && String.valueOf(message).contains("topic rule");
+            RestoreErrors.check(
+                    client,
                     response.errorCode(),
                     "restoring topic " + source.name() + " as " + newName,
-                    response.errorMessage(),
-                    Operation.ALTER.onCluster());
+                    breaksRule ? message + ". Set a retention with --config, or ask an administrator" : message);
             return response;
         });
         for (int number = 0; number < rescued.partitions().size(); number++) {

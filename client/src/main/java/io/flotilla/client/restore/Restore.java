@@ -229,13 +229,21 @@ public final class Restore {
                 keptForever.contains(topic));
         RestoreTopicResponse restored = client.retrying(() -> {
             RestoreTopicResponse response = client.call(request);
-            client.check(
+            boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();
+            RestoreErrors.check(
+                    client,
                     response.errorCode(),
                     "restoring topic " + topic.name(),
-                    response.errorMessage(),
-                    Operation.ALTER.onCluster());
+                    breaksRule
+                            ? response.errorMessage()
+                                    + ". Restore it under another name with --as, or ask an administrator"
+                            : response.errorMessage());
             return response;
         });
+        if (restored.omitsGroups()) {
+            warnings.add("groups that you may not read had offsets in " + topic.name()
+                    + "; they get them back if an administrator repeats this command before they commit again");
+        }
         problems.addAll(restored.offsetProblems());
         for (int number = 0; number < restored.partitions().size(); number++) {
             noteLosses(topic, number, restored.partitions().get(number));

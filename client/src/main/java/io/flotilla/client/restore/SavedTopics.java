@@ -1,10 +1,10 @@
 package io.flotilla.client.restore;
 
 import io.flotilla.client.ClientException;
-import io.flotilla.client.Right.Operation;
 import io.flotilla.client.Uuids;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Cluster;
@@ -27,19 +27,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param problems about saved topics that cannot be read
  * @param formatVersion of this cluster
+ * @param limited whether the user may only undo deletions in this cluster
  */
 public record SavedTopics(
-        KafkaClient client, List<Topic> topics, List<Cluster> clusters, List<String> problems, int formatVersion) {
+        KafkaClient client,
+        List<Topic> topics,
+        List<Cluster> clusters,
+        List<String> problems,
+        int formatVersion,
+        boolean limited) {
     static final String SCHEMAS = "_schemas";
 
     private static final int MAX_NAMES = 5;
 
-    /** Lists it all. */
-    public static SavedTopics read(KafkaClient client) {
-        return read(client, false);
+    /** Lists it all for an administrator. Other users must give a name, and get only this cluster's topics with that name. */
+    public static SavedTopics read(KafkaClient client, @Nullable String name) {
+        return read(client, name, false);
     }
 
-    static SavedTopics read(KafkaClient client, boolean forRescue) {
+    static SavedTopics read(KafkaClient client, @Nullable String name, boolean forRescue) {
         // Revisions come in order, and the last one counts.
         Map<UUID, Topic> topics = new LinkedHashMap<>();
         Map<UUID, Cluster> clusters = new LinkedHashMap<>();
@@ -47,21 +53,35 @@ public record SavedTopics(
         ListSavedTopicsResponse page;
         String cursor = "";
         do {
-            page = page(client, new ListSavedTopicsRequest(cursor, true, forRescue));
+            page = page(client, new ListSavedTopicsRequest(cursor, true, forRescue, name == null ? "" : name));
             page.topics().forEach(topic -> topics.put(topic.topicId(), topic));
             page.clusters().forEach(cluster -> clusters.put(cluster.backupId(), cluster));
             problems.addAll(page.problems());
             cursor = page.cursor();
         } while (cursor != null);
         return new SavedTopics(
-                client, List.copyOf(topics.values()), List.copyOf(clusters.values()), problems, page.formatVersion());
+                client,
+                List.copyOf(topics.values()),
+                List.copyOf(clusters.values()),
+                problems,
+                page.formatVersion(),
+                page.limited());
     }
 
     private static ListSavedTopicsResponse page(KafkaClient client, ListSavedTopicsRequest request) {
         return client.retrying(() -> {
             ListSavedTopicsResponse response = client.call(request);
-            client.check(
-                    response.errorCode(), "listing saved topics", response.errorMessage(), Operation.ALTER.onCluster());
+            boolean named = !request.name().isEmpty();
+            if (named && response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
+                throw ClientException.fatal(
+                        "restoring topic " + request.name()
+                                + ": not authorized: brokers of release 0.5.0 or older let only administrators restore, so ask an administrator to do this (CLUSTER_AUTHORIZATION_FAILED)");
+            }
+            RestoreErrors.check(
+                    client,
+                    response.errorCode(),
+                    named ? "restoring topic " + request.name() : "listing saved topics",
+                    response.errorMessage());
             return response;
         });
     }
@@ -185,6 +205,10 @@ public record SavedTopics(
     }
 
     private ClientException nothing(String what, @Nullable String from) {
+        if (limited) {
+            return ClientException.fatal("the object store has no deleted " + what + (from == null ? "" : " of " + from)
+                    + "; only an administrator can restore from another cluster");
+        }
         List<Source> all = Stream.concat(sources().stream(), topics.stream().map(Source::of))
                 .distinct()
                 .toList();

@@ -2,9 +2,9 @@ package io.flotilla.client.topics;
 
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
+import io.flotilla.client.connection.ClusterRights;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeRemoteResponse;
 import java.util.List;
@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class StoreOutage {
     /** The timestamp that asks ListOffsets for the first offset on local disk. */
     private static final long EARLIEST_LOCAL = -4;
-
-    /** The bit of DESCRIBE among authorized operations. */
-    private static final int DESCRIBE = 1 << 8;
 
     private StoreOutage() {}
 
@@ -77,10 +74,7 @@ public final class StoreOutage {
 
     /** Asks for the user's rights first, which leaves no denial in the audit log. */
     private static @Nullable String reason(KafkaClient client, int broker, UUID topic) {
-        DescribeClusterRequest rights = DescribeClusterRequest.builder()
-                .includeClusterAuthorizedOperations(true)
-                .build();
-        if ((client.call(broker, rights).clusterAuthorizedOperations() & DESCRIBE) == 0) {
+        if (!ClusterRights.mayDescribe(client)) {
             return null;
         }
         DescribeRemoteResponse store = client.call(broker, new DescribeRemoteRequest(List.of(topic)));

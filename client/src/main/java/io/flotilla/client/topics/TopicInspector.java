@@ -2,12 +2,14 @@ package io.flotilla.client.topics;
 
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.BrokerSurvey;
+import io.flotilla.client.connection.ClusterRights;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeRemoteResponse;
+import io.flotilla.wire.message.DescribeTopicSizesRequest;
+import io.flotilla.wire.message.DescribeTopicSizesResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,7 +42,11 @@ final class TopicInspector {
         starts = new Offsets(client).available(directory, asked, Topics.EARLIEST);
         // A silent leader delays only the first question.
         ends = new Offsets(client).available(directory, starts.keySet(), Topics.LATEST);
-        if (!withSizes || !maySeeSizes(client)) {
+        if (!withSizes) {
+            return;
+        }
+        if (!client.retrying(() -> ClusterRights.mayDescribe(client))) {
+            readOwnSizes(client, directory, remote);
             return;
         }
         DescribeLogDirsRequest request = new DescribeLogDirsRequest(
@@ -55,10 +61,24 @@ final class TopicInspector {
 
     private record Sizes(DescribeLogDirsResponse local, Optional<DescribeRemoteResponse> remote) {}
 
-    /** Asks one broker first, because each denial is a line in an audit log. */
-    private static boolean maySeeSizes(KafkaClient client) {
-        var request = new DescribeLogDirsRequest(List.of(), false);
-        return client.retrying(() -> client.call(request)).errorCode() != ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
+    private record OwnSizes(DescribeTopicSizesResponse local, DescribeRemoteResponse remote) {}
+
+    /** For a user who may not describe the cluster. Kafka and releases up to 0.5.0 tell that user no sizes. */
+    private void readOwnSizes(KafkaClient client, TopicDirectory directory, DescribeRemoteRequest remote) {
+        var request = new DescribeTopicSizesRequest(remote.topicIds());
+        BrokerSurvey<Optional<OwnSizes>> survey = client.brokers()
+                .askAll(probe -> probe.askIfSupported(request).map(local -> new OwnSizes(local, probe.ask(remote))));
+        for (OwnSizes answer : survey.orWarn("the sizes of partitions").values().stream()
+                .flatMap(Optional::stream)
+                .toList()) {
+            answer.local()
+                    .replicas()
+                    .forEach(replica -> sizes.merge(
+                            new TopicPartition(directory.name("", replica.topicId()), replica.partition()),
+                            replica.bytes(),
+                            Math::max));
+            addRemoteSizes(answer.remote(), directory);
+        }
     }
 
     static List<TopicDetails> inspect(

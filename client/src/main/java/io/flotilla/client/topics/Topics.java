@@ -133,10 +133,9 @@ public final class Topics {
                 .get(0);
     }
 
-    /** One topic with the offsets of only these partitions. Its sizes need {@code DESCRIBE} on the cluster. */
-    public TopicDetails details(MetadataResponse.Topic topic, Set<Integer> withOffsets, boolean withSizes) {
-        return TopicInspector.inspect(
-                        client, List.of(topic), partition -> withOffsets.contains(partition.partition()), withSizes)
+    /** One topic with the offsets of only these partitions. */
+    public TopicDetails details(MetadataResponse.Topic topic, Set<Integer> withOffsets) {
+        return TopicInspector.inspect(client, List.of(topic), partition -> withOffsets.contains(partition.partition()))
                 .get(0);
     }
 
@@ -149,7 +148,7 @@ public final class Topics {
                         .toList();
     }
 
-    /** Topics with all their offsets. Their sizes need {@code DESCRIBE} on the cluster. */
+    /** Topics with all their offsets. */
     public List<TopicDetails> details(List<MetadataResponse.Topic> topics, boolean withSizes) {
         return topics.isEmpty() ? List.of() : TopicInspector.inspect(client, topics, partition -> true, withSizes);
     }

@@ -1,9 +1,9 @@
 package io.flotilla.console.access;
 
 import io.flotilla.broker.http.server.Response;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Quotas;
 import io.flotilla.console.web.Paging;
+import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
@@ -23,11 +23,7 @@ public final class QuotaPages {
     public record Row(Quota quota, String limit) {}
 
     public static void addTo(Router router) {
-        router.get(
-                "/quotas",
-                visit -> visit.page(
-                        "access/quotas",
-                        visit.may().loadWithCluster(Operation.DESCRIBE_CONFIGS, () -> Paging.of(visit, list(visit)))));
+        router.get("/quotas", visit -> visit.page("access/quotas", Part.load(() -> Paging.of(visit, list(visit)))));
         router.post("/quotas", QuotaPages::set);
         router.get("/quotas/delete", QuotaPages::confirm);
         router.post("/quotas/delete", QuotaPages::delete);
@@ -35,7 +31,7 @@ public final class QuotaPages {
 
     private static List<Row> list(Visit visit) {
         return new Quotas(visit.client())
-                .list(List.of(), false).stream()
+                .visible(List.of()).entries().stream()
                         .flatMap(QuotaPages::rows)
                         .sorted(Comparator.comparing((Row row) -> row.quota().whom())
                                 .thenComparing(row -> row.quota().key()))

@@ -1,9 +1,9 @@
 package io.flotilla.console.backups;
 
 import io.flotilla.broker.http.server.Response;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.backup.ClusterBackup;
 import io.flotilla.client.backup.TopicBackup;
+import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 
@@ -16,9 +16,7 @@ public final class BackupsPage {
     }
 
     private static Response show(Visit visit) {
-        return visit.page(
-                "backups/list",
-                visit.may().loadWithCluster(Operation.DESCRIBE, () -> ClusterBackup.read(visit.client())));
+        return visit.page("backups/list", Part.load(() -> ClusterBackup.read(visit.client())));
     }
 
     public static String tone(TopicBackup.State state) {

@@ -10,6 +10,7 @@ import io.flotilla.client.topics.Topics;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Paging;
+import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
@@ -38,7 +39,7 @@ public final class TopicListPage {
     private TopicListPage() {}
 
     /**
-     * One topic. Its sizes and rates are null if the user may not describe the cluster.
+     * One topic. Its rates are null if the user may not describe the cluster.
      *
      * @param outage names its brokers that are down; empty if none is
      * @param rates also null until the page has been loaded twice
@@ -104,11 +105,7 @@ public final class TopicListPage {
     }
 
     private static Map<String, TopicDetails> sizes(Visit visit, List<MetadataResponse.Topic> topics) {
-        return visit
-                .may()
-                .loadWithCluster(Operation.DESCRIBE, () -> new Topics(visit.client()).sizes(topics))
-                .orElse(List.of())
-                .stream()
+        return Part.load(() -> new Topics(visit.client()).sizes(topics)).orElse(List.of()).stream()
                 .collect(Collectors.toMap(TopicDetails::name, topic -> topic));
     }
 

@@ -84,8 +84,7 @@ public final class TopicPage {
         MetadataResponse.Topic metadata = topics.describe(name);
         Paging<Integer> numbers = Paging.of(
                 visit, IntStream.range(0, metadata.partitions().size()).boxed().toList());
-        TopicDetails topic = topics.details(
-                metadata, Set.copyOf(numbers.items()), visit.may().onCluster(Operation.DESCRIBE));
+        TopicDetails topic = topics.details(metadata, Set.copyOf(numbers.items()));
         Part<Readers> readers = Part.load(() -> visit.memory()
                 .cached("readers of " + name, Readers.class, READERS_MAX_AGE, () -> readers(visit, metadata)));
         List<TopicDetails.Partition> shown =

@@ -161,7 +161,7 @@ record Rights(Principal principal, Permissions permissions, ParsedSchemas parsed
     }
 
     private String grant(Right right) {
-        return "; an administrator grants it with `" + right.command(principal.name()) + "`";
+        return "; " + right.remedy(principal.name());
     }
 
     private static Right.Operation named(Operation operation) {

@@ -10,7 +10,6 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.tier.BackupAlert;
 import io.flotilla.broker.tier.BackupStatus;
 import io.flotilla.broker.tier.TieredPartitions;
@@ -29,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeBackup (32076): which topics are saved, and how far this broker has saved what it leads. */
 public final class DescribeBackupHandler implements Handler<DescribeBackupRequest, DescribeBackupResponse> {
+    private static final String ASK = "an administrator sees the reason in `flotilla backup status`";
+
     private final RemoteCalls store;
     private final MetadataCache metadata;
     private final Function<MetadataImage, ConfigLayers> layers;
@@ -58,31 +59,33 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
 
     @Override
     public Access<DescribeBackupRequest, DescribeBackupResponse> access() {
-        return Access.cluster(Operation.DESCRIBE);
+        return Access.checkedByHandler();
     }
 
     @Override
     public CompletableFuture<DescribeBackupResponse> handle(RequestContext context, DescribeBackupRequest request) {
         BackupMonitor started = monitor.get();
-        if (started == null) {
-            return describe(request, List.of());
+        VisibleTopics visible = new VisibleTopics(context.permissions(), metadata.image());
+        if (started == null || !visible.all()) {
+            return describe(request, visible, List.of());
         }
         CompletableFuture<?> checked =
                 request.spotCheck() ? store.loop().call(started::spotCheck) : CompletableFuture.completedFuture(null);
-        return checked.thenComposeAsync(done -> describe(request, started.alerts()), store.loop());
+        return checked.thenComposeAsync(done -> describe(request, visible, started.alerts()), store.loop());
     }
 
     private CompletableFuture<DescribeBackupResponse> describe(
-            DescribeBackupRequest request, List<BackupAlert> alerts) {
+            DescribeBackupRequest request, VisibleTopics visible, List<BackupAlert> alerts) {
         MetadataImage image = metadata.image();
         var response = DescribeBackupResponse.builder()
                 .hasStore(state != null)
-                .problem(problem(image))
+                .limited(!visible.all())
+                .problem(problem(image, visible))
                 .alerts(alerts.stream()
                         .map(alert -> new DescribeBackupResponse.Alert(
                                 alert.kind().name(), alert.partition(), alert.message()))
                         .toList())
-                .topics(request.onlyAlerts() ? List.of() : topics(image));
+                .topics(request.onlyAlerts() ? List.of() : topics(image, visible));
         TieredPartitions led = partitions.get();
         if (state == null || led == null || request.onlyAlerts()) {
             return CompletableFuture.completedFuture(response.build());
@@ -90,44 +93,46 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
         return store.loop()
                 .call(() -> led.statuses(request.onlyConfirmed()))
                 .thenCombine(state.status(), (statuses, rest) -> response.partitions(statuses.stream()
-                                .map(DescribeBackupHandler::partition)
+                                .filter(status -> visible.contains(status.id().topicId()))
+                                .map(status -> partition(status, visible))
                                 .toList())
                         .clusterLagMs(rest.clusterBehindMs())
                         .groupsLagMs(rest.offsetsBehindMs())
                         .savesUsers(rest.savesUsers()))
-                .thenCombine(undoable(led, state), (builder, undoable) -> builder.undoable(undoable)
+                .thenCombine(undoable(led, state, visible), (builder, undoable) -> builder.undoable(undoable)
                         .build());
     }
 
     private CompletableFuture<List<DescribeBackupResponse.Deletion>> undoable(
-            TieredPartitions led, StateBackups backups) {
+            TieredPartitions led, StateBackups backups, VisibleTopics visible) {
         return CompletableFuture.completedFuture(led)
                 .thenComposeAsync(TieredPartitions::undoable, store.loop())
                 .thenApplyAsync(
                         records -> Stream.concat(records.stream(), backups.undoable().stream())
+                                .filter(each -> visible.contains(each.topic()))
                                 .map(each -> new DescribeBackupResponse.Deletion(
                                         each.topic(), each.cause(), each.untilMs(), each.lastUntilMs()))
                                 .toList(),
                         store.loop());
     }
 
-    private @Nullable String problem(MetadataImage image) {
+    private @Nullable String problem(MetadataImage image, VisibleTopics visible) {
         int format = image.features().formatVersion();
         String outage = store.problem();
         if (state == null) {
             return "has no object store";
         } else if (outage != null) {
-            return "cannot use the object store: " + outage;
+            return "cannot use the object store: " + (visible.all() ? outage : ASK);
         }
         return !FormatGate.UNTIERED_BACKUPS.isOpenAt(format)
                 ? "saves only tiered topics while the cluster is at format version " + format
                 : null;
     }
 
-    private List<Topic> topics(MetadataImage image) {
+    private List<Topic> topics(MetadataImage image, VisibleTopics visible) {
         ConfigLayers defaults = layers.apply(image);
         return image.topics().stream()
-                .filter(topic -> !TopicNames.isInternal(topic.name()))
+                .filter(topic -> !TopicNames.isInternal(topic.name()) && visible.contains(topic.name()))
                 .map(topic -> new Topic(
                         topic.name(),
                         topic.id(),
@@ -136,7 +141,7 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                 .toList();
     }
 
-    private static Partition partition(BackupStatus status) {
+    private static Partition partition(BackupStatus status, VisibleTopics visible) {
         return new Partition(
                 status.id().topicId(),
                 status.id().partition(),
@@ -144,7 +149,7 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                 status.highWatermark(),
                 status.lagMs(),
                 status.storedBytes(),
-                status.problem(),
+                visible.all() || status.problem() == null ? status.problem() : "the backup has a problem: " + ASK,
                 status.lost());
     }
 }

@@ -2,45 +2,48 @@ package io.flotilla.broker.api.tier;
 
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
-import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeRemoteResponse;
 import io.flotilla.wire.message.DescribeRemoteResponse.Partition;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** DescribeRemote (32073): whether this broker reaches the object store, and how much its partitions have there. */
 public final class DescribeRemoteHandler implements Handler<DescribeRemoteRequest, DescribeRemoteResponse> {
     private final RemoteCalls store;
+    private final MetadataCache metadata;
     private final Replicas replicas;
 
-    public DescribeRemoteHandler(RemoteCalls store, Replicas replicas) {
+    public DescribeRemoteHandler(RemoteCalls store, MetadataCache metadata, Replicas replicas) {
         this.store = store;
+        this.metadata = metadata;
         this.replicas = replicas;
     }
 
     @Override
     public Access<DescribeRemoteRequest, DescribeRemoteResponse> access() {
-        return Access.cluster(Operation.DESCRIBE);
+        return Access.checkedByHandler();
     }
 
     @Override
     public CompletableFuture<DescribeRemoteResponse> handle(RequestContext context, DescribeRemoteRequest request) {
-        Set<UUID> topics = new HashSet<>(request.topicIds());
+        VisibleTopics visible = new VisibleTopics(context.permissions(), metadata.image());
+        Set<UUID> topics = request.topicIds().stream().filter(visible::contains).collect(Collectors.toSet());
         List<? extends ReplicaView> tiered = replicas.all().stream()
                 .filter(replica -> topics.contains(replica.id().topicId()) && replica.isServing() && replica.isTiered())
                 .toList();
         return Futures.gather(tiered, replica -> CompletableFuture.supplyAsync(() -> describe(replica), replica.loop()))
                 .thenApply(partitions -> DescribeRemoteResponse.builder()
-                        .problem(store.problem())
+                        .problem(visible.all() ? store.problem() : null)
                         .partitions(partitions)
                         .build());
     }

@@ -2,8 +2,11 @@ package io.flotilla.broker.api.tier;
 
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.RestoreRights;
 import io.flotilla.broker.restore.TopicRescue;
 import io.flotilla.broker.restore.TopicRestore;
 import io.flotilla.broker.tier.backup.Catalog;
@@ -13,7 +16,7 @@ import io.flotilla.wire.message.SavedTopic;
 import java.util.concurrent.CompletableFuture;
 
 /** ListSavedTopics (32070): what other clusters have saved in the object store, and this cluster's deleted topics. */
-public final class ListSavedTopicsHandler implements RestoreHandler<ListSavedTopicsRequest, ListSavedTopicsResponse> {
+public final class ListSavedTopicsHandler implements Handler<ListSavedTopicsRequest, ListSavedTopicsResponse> {
     private final RemoteCalls store;
     private final MetadataCache metadata;
 
@@ -23,11 +26,24 @@ public final class ListSavedTopicsHandler implements RestoreHandler<ListSavedTop
     }
 
     @Override
-    public CompletableFuture<ListSavedTopicsResponse> handle(RequestContext context, ListSavedTopicsRequest request) {
-        return store.run(objects -> Catalog.read(objects, request.cursor())).thenApply(page -> respond(page, request));
+    public Access<ListSavedTopicsRequest, ListSavedTopicsResponse> access() {
+        return Access.checkedByHandler();
     }
 
-    private ListSavedTopicsResponse respond(Catalog page, ListSavedTopicsRequest request) {
+    @Override
+    public CompletableFuture<ListSavedTopicsResponse> handle(RequestContext context, ListSavedTopicsRequest request) {
+        RestoreRights rights = new RestoreRights(context.permissions());
+        if (rights.isAdministrator()) {
+            return store.run(objects -> Catalog.read(objects, request.cursor()))
+                    .thenApply(page -> respond(page, request).build());
+        }
+        rights.requireAdministratorUnless(!request.name().isEmpty());
+        rights.requireSource(request.name());
+        return store.run(objects -> Catalog.named(objects, metadata.image(), request.name(), request.cursor()))
+                .thenApply(page -> respond(page, request).limited(true).build());
+    }
+
+    private ListSavedTopicsResponse.Builder respond(Catalog page, ListSavedTopicsRequest request) {
         MetadataImage image = metadata.image();
         return ListSavedTopicsResponse.builder()
                 .cursor(page.cursor())
@@ -44,8 +60,7 @@ public final class ListSavedTopicsHandler implements RestoreHandler<ListSavedTop
                         .map(entry ->
                                 describe(entry, image.isKept(entry.topicId()) || image.topic(entry.topicId()) != null))
                         .filter(topic -> request.withDeleted() || (!topic.own() && topic.deletedMs() == 0))
-                        .toList())
-                .build();
+                        .toList());
     }
 
     private static ListSavedTopicsResponse.Topic describe(Catalog.Entry entry, boolean own) {

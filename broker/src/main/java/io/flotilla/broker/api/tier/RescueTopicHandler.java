@@ -7,9 +7,12 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.model.Identifiers;
+import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.RestoreRights;
 import io.flotilla.broker.restore.TopicRescue;
 import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.acl.Operation;
@@ -37,17 +40,32 @@ public record RescueTopicHandler(
         Function<MetadataImage, ConfigLayers> layers,
         @Nullable Authorizer authorizer,
         Environment environment)
-        implements RestoreHandler<RescueTopicRequest, RescueTopicResponse> {
+        implements Handler<RescueTopicRequest, RescueTopicResponse> {
+    @Override
+    public Access<RescueTopicRequest, RescueTopicResponse> access() {
+        return Access.checkedByHandler();
+    }
+
     @Override
     public List<Change> changes(RescueTopicRequest request, RescueTopicResponse response) {
         String what = "restore from topic " + request.name() + (request.withDeleted() ? " with deleted records" : "");
-        return request.dryRun() ? List.of() : List.of(Change.ofTopic(request.newName(), what, response.errorCode()));
+        return request.dryRun() || RestoreRights.isDenial(response.errorCode())
+                ? List.of()
+                : List.of(Change.ofTopic(request.newName(), what, response.errorCode()));
     }
 
     @Override
     public CompletableFuture<RescueTopicResponse> handle(RequestContext context, RescueTopicRequest request) {
-        checkRights(context.permissions(), request.name(), request.newName());
         MetadataImage image = metadata.image();
+        RestoreRights rights = new RestoreRights(context.permissions());
+        if (image.topic(request.topicId()) == null) {
+            rights.requireDeletedHere(image, request.clusterId(), request.topicId());
+        } else {
+            rights.requireAdministratorUnless(request.clusterId().equals(image.clusterId()));
+        }
+        rights.requireSource(request.name());
+        rights.requireTarget(request.newName());
+        checkReaders(context.permissions(), request.name(), request.newName());
         if (!image.features().allows(FormatGate.UNDO_LISTS)) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
@@ -63,21 +81,23 @@ public record RescueTopicHandler(
                         image,
                         layers.apply(image),
                         environment.clock().millis(),
+                        rights,
                         request)
                 .run(Identifiers.random(environment.random().newGenerator()));
     }
 
-    private void checkRights(Permissions permissions, String source, String target) {
+    /** The new name must open the records to nobody who may not read the source, an administrator included. */
+    private void checkReaders(Permissions permissions, String source, String target) {
         if (!permissions.check(Operation.READ, ResourceType.TOPIC, source)) {
-            throw new ApiException(
-                    ErrorCode.TOPIC_AUTHORIZATION_FAILED, "This needs READ on topic '%s'".formatted(source));
+            throw RestoreRights.denial(Operation.READ, source);
         }
         String reader = authorizer == null ? null : authorizer.furtherReader(source, target);
         if (reader != null) {
             throw new ApiException(
                     ErrorCode.POLICY_VIOLATION,
                     "The ACLs would let %s read '%s', but not '%s'. Change them, or choose another name"
-                            .formatted(reader, target, source));
+                            .formatted(
+                                    permissions.hasOnCluster(Operation.DESCRIBE) ? reader : "others", target, source));
         }
     }
 }

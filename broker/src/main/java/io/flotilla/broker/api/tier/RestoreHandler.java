@@ -9,7 +9,7 @@ import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 
-/** A private request that Flotilla's restore commands send. */
+/** A private request that only an administrator's restore sends. */
 interface RestoreHandler<Q extends ApiMessage, R extends ApiMessage> extends Handler<Q, R> {
     @Override
     default Access<Q, R> access() {

@@ -6,8 +6,11 @@ import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.Identifiers;
+import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.RestoreRights;
 import io.flotilla.broker.restore.TopicRestore;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.tier.backup.OffsetFolders;
@@ -17,8 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** RestoreTopic (32071): creates a topic from what another cluster has saved in the object store. */
-public final class RestoreTopicHandler implements RestoreHandler<RestoreTopicRequest, RestoreTopicResponse> {
+/** RestoreTopic (32071): creates a topic from another cluster's backup, or undoes its deletion. */
+public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, RestoreTopicResponse> {
     private final RemoteCalls store;
     private final OffsetFolders offsets;
     private final MetadataLeader controller;
@@ -42,8 +45,13 @@ public final class RestoreTopicHandler implements RestoreHandler<RestoreTopicReq
     }
 
     @Override
+    public Access<RestoreTopicRequest, RestoreTopicResponse> access() {
+        return Access.checkedByHandler();
+    }
+
+    @Override
     public List<Change> changes(RestoreTopicRequest request, RestoreTopicResponse response) {
-        return request.dryRun()
+        return request.dryRun() || RestoreRights.isDenial(response.errorCode())
                 ? List.of()
                 : List.of(Change.ofTopic(
                         request.name(), "restore from cluster " + request.clusterId(), response.errorCode()));
@@ -52,7 +60,11 @@ public final class RestoreTopicHandler implements RestoreHandler<RestoreTopicReq
     @Override
     public CompletableFuture<RestoreTopicResponse> handle(RequestContext context, RestoreTopicRequest request) {
         MetadataImage image = metadata.image();
-        return new TopicRestore(store, controller, image, request)
+        RestoreRights rights = new RestoreRights(context.permissions());
+        rights.requireDeletedHere(image, request.clusterId(), request.topicId());
+        rights.requireSource(request.name());
+        rights.requireTarget(request.name());
+        return new TopicRestore(store, controller, image, rights, request)
                 .run(Identifiers.random(random.newGenerator()), layers.apply(image), offsets);
     }
 }

@@ -6,12 +6,15 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.generation.BackupCheck;
 import io.flotilla.log.remote.ObjectStore;
@@ -51,7 +54,25 @@ public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, V
 
     @Override
     public Access<VerifyBackupRequest, VerifyBackupResponse> access() {
-        return Access.cluster(Operation.DESCRIBE);
+        return Access.require(this::authorize);
+    }
+
+    private ErrorCode authorize(Permissions permissions, VerifyBackupRequest request) {
+        if (permissions.hasOnCluster(Operation.DESCRIBE)) {
+            return ErrorCode.NONE;
+        }
+        if (request.topicId().equals(Message.ZERO_UUID)) {
+            return permissions.checkCluster(Operation.DESCRIBE)
+                    ? ErrorCode.NONE
+                    : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+        }
+        TopicInfo topic = metadata.image().topic(request.topicId());
+        if (topic == null) {
+            return ErrorCode.UNKNOWN_TOPIC_ID;
+        }
+        return permissions.check(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())
+                ? ErrorCode.NONE
+                : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     }
 
     @Override

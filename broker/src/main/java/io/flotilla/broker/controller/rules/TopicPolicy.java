@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class TopicPolicy {
-    /** For restores, mirrors and the balancer. Their topics pass, and count from then on. */
+    /** For administrators' restores, mirrors and the balancer. Their topics pass, and count from then on. */
     public static final TopicPolicy NONE = new TopicPolicy(null);
 
     private static final String SETTING = BrokerProperties.TOPIC_RULES.name();

@@ -19,16 +19,21 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.RestoreRights;
 import io.flotilla.broker.restore.SavedTopicSummary;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.tier.TierServices;
 import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.wire.message.CheckRestoreRequest;
+import io.flotilla.wire.message.CheckRestoreResponse;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
+import io.flotilla.wire.message.DescribeSavedTopicResponse;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -82,20 +87,8 @@ public final class RestoreComponent implements Component {
     public List<Handler<?, ?>> handlers() {
         return List.of(
                 new ListSavedTopicsHandler(store, parts.metadata()),
-                Handler.of(
-                        DescribeSavedTopicRequest.class,
-                        Access.cluster(Operation.ALTER),
-                        (context, request) -> SavedTopicSummary.read(
-                                store,
-                                request.clusterId(),
-                                request.topicId(),
-                                parts.environment().clock().millis())),
-                Handler.of(
-                        CheckRestoreRequest.class,
-                        Access.cluster(Operation.ALTER),
-                        (context, request) -> store.run(objects -> new RestoreCheck(
-                                        request, parts.metadata().image(), parts.authorizer() != null)
-                                .run(objects, offsets))),
+                Handler.of(DescribeSavedTopicRequest.class, Access.checkedByHandler(), this::describeSaved),
+                Handler.of(CheckRestoreRequest.class, Access.checkedByHandler(), this::check),
                 new FinishRestoreHandler(controller),
                 new RestoreTopicHandler(
                         store,
@@ -110,7 +103,31 @@ public final class RestoreComponent implements Component {
                         store, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
                 new RestoreSchemasHandler(store, parts.metadata(), parts::newSchemaMerge),
                 new VerifyRemoteHandler(store, parts.metadata(), parts.replicas()),
-                new DescribeRemoteHandler(store, parts.replicas()));
+                new DescribeRemoteHandler(store, parts.metadata(), parts.replicas()));
+    }
+
+    private CompletableFuture<DescribeSavedTopicResponse> describeSaved(
+            RequestContext context, DescribeSavedTopicRequest request) {
+        RestoreRights rights = new RestoreRights(context.permissions());
+        rights.requireDeletedHere(parts.metadata().image(), request.clusterId(), request.topicId());
+        return SavedTopicSummary.read(
+                store,
+                rights,
+                request.clusterId(),
+                request.topicId(),
+                parts.environment().clock().millis());
+    }
+
+    private CompletableFuture<CheckRestoreResponse> check(RequestContext context, CheckRestoreRequest request) {
+        MetadataImage image = parts.metadata().image();
+        RestoreRights rights = new RestoreRights(context.permissions());
+        rights.requireAdministratorUnless(
+                !request.wholeCluster() && !request.topics().isEmpty());
+        for (CheckRestoreRequest.Topic topic : request.topics()) {
+            rights.requireDeletedHere(image, request.clusterId(), topic.topicId());
+            rights.require(Operation.DESCRIBE, topic.name());
+        }
+        return store.run(objects -> new RestoreCheck(request, image, parts.authorizer() != null).run(objects, offsets));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.flotilla.broker.features.partitions;
 
 import io.flotilla.broker.api.admin.AlterReplicaLogDirsHandler;
 import io.flotilla.broker.api.admin.DescribeLogDirsHandler;
+import io.flotilla.broker.api.tier.DescribeTopicSizesHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
@@ -91,9 +92,10 @@ public final class LogDirComponent implements Component {
 
     @Override
     public List<Handler<?, ?>> handlers() {
+        BrokerLogDirs dirs = new BrokerLogDirs(parts.replicas(), moves, this::isSlow, blocking);
         return List.of(
-                new DescribeLogDirsHandler(
-                        new BrokerLogDirs(parts.replicas(), moves, this::isSlow, blocking), parts.metadata()),
+                new DescribeLogDirsHandler(dirs, parts.metadata()),
+                new DescribeTopicSizesHandler(dirs, parts.metadata(), parts.replicas()),
                 new AlterReplicaLogDirsHandler(parts.metadata(), directories, moves));
     }
 

@@ -1,5 +1,7 @@
 package io.flotilla.broker.tier.backup;
 
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
@@ -8,13 +10,16 @@ import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Cluster;
 import io.flotilla.wire.message.SavedCluster;
 import io.flotilla.wire.message.SavedTopic;
+import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +79,41 @@ public record Catalog(
             }
         }
         return new Catalog(topics, clusters, problems, page.hasMore() ? skipRecords(page.lastKey()) : null);
+    }
+
+    /**
+     * Reads a page of this cluster's live and deleted topics with one name. It lists no other key, so the page says nothing about the
+     * rest of the store. Blocks.
+     *
+     * @param cursor empty for the first page
+     */
+    public static Catalog named(ObjectStore store, MetadataImage image, String name, String cursor) throws IOException {
+        TopicInfo live = image.topic(name);
+        // The metadata has no names of deleted topics.
+        List<UUID> ids = Stream.concat(
+                        Stream.ofNullable(live).map(TopicInfo::id),
+                        image.remoteDeletions().stream().filter(image::isKept))
+                .filter(id -> Ids.format(id).compareTo(cursor) > 0)
+                .sorted(Comparator.comparing(Ids::format))
+                .limit(MAX_TOPICS)
+                .toList();
+        List<Entry> topics = new ArrayList<>();
+        int corrupt = 0;
+        for (UUID id : ids) {
+            try {
+                new Backups(store)
+                        .topic(image.clusterId(), id)
+                        .filter(topic -> topic.name().equals(name))
+                        .ifPresent(topic -> topics.add(new Entry(image.clusterId(), id, topic)));
+            } catch (CorruptObjectException e) {
+                corrupt++;
+            }
+        }
+        return new Catalog(
+                topics,
+                List.of(),
+                corrupt == 0 ? List.of() : List.of("the saved settings of a topic are corrupt; ask an administrator"),
+                ids.size() < MAX_TOPICS ? null : Ids.format(ids.get(MAX_TOPICS - 1)));
     }
 
     private static Cluster cluster(ObjectStore store, Listed object, Matcher key) throws ObjectStoreException {
