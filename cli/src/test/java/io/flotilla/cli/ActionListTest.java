@@ -76,13 +76,13 @@ class ActionListTest {
                 .containsExactlyInAnyOrderElementsOf(items(HARMLESS_ROUTES));
     }
 
-    private static Stream<String> leaves(CommandLine command) {
+    static Stream<String> leaves(CommandLine command) {
         return command.getSubcommands().isEmpty()
                 ? Stream.of(command.getCommandSpec().qualifiedName().replaceFirst("^flotilla ", ""))
                 : command.getSubcommands().values().stream().distinct().flatMap(ActionListTest::leaves);
     }
 
-    private static List<String> items(String list) {
+    static List<String> items(String list) {
         return list.lines()
                 .filter(line -> !line.startsWith("#"))
                 .flatMap(line -> Stream.of(line.split(", ", -1)))

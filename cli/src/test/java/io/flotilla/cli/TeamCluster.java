@@ -131,10 +131,11 @@ final class TeamCluster implements AutoCloseable {
         return new Run(code, out.toString(UTF_8));
     }
 
-    /** Adds a topic rule: the sales team's topics keep records for at most 30 days. */
+    /** Adds a topic rule: the sales team's topics keep records for at most 30 days, except those of {@code cluster test}. */
     void limitRetention() throws IOException {
         Files.writeString(
-                dir.resolve("rules.yaml"), "topic-rules: [{match: 'sales.*', settings: {retention.ms: 1h..30d}}]");
+                dir.resolve("rules.yaml"),
+                "topic-rules: [{match: 'sales.test-.*'}, {match: 'sales.*', settings: {retention.ms: 1h..30d}}]");
         admin("apply DIR/rules.yaml --yes");
     }
 
