@@ -120,11 +120,13 @@ class ConsoleOperationsTest {
     }
 
     @Test
-    void theTopicListShowsPolicyRetentionAndThroughput() {
+    void theTopicListShowsPolicyRetentionAndThroughput() throws IOException {
         assertThat(admin.get("/topics?q=prices").body()).contains("compact", "latest per key");
         assertThat(admin.get("/topics?q=orders").body()).contains("delete", "2 days or 1.0 GiB per partition");
+        // An action discards the readings of its own session.
+        Visitor writer = loggedIn("user=admin&password=secret");
         Await.until("the list shows a rate", () -> {
-            admin.submit("/topics/orders/records", "value=" + "x".repeat(1000));
+            writer.submit("/topics/orders/records", "value=" + "x".repeat(1000));
             return admin.get("/topics?q=orders").body().matches("(?s).*\"In\" class=\"num\">[1-9].*");
         });
     }
