@@ -4,7 +4,10 @@
 @param Visit visit
 @param List<TopicRuleUse> model
 @template.layout(visit = visit, title = "Topic rules", section = "Topics", content = @`
-  <div class="heading"><h1>Topic rules</h1></div>
+  <div class="heading">
+    <h1>Topic rules</h1>
+    <span class="muted">The first match decides. Sizes include all replicas, and compacted topics count only on disk.</span>
+  </div>
   <section class="card" id="rules" data-live="10000">
     @if(model.isEmpty())
       @template.ui.empty(title = "No topic rules", content = @`Limit names, settings and totals with <code>topic-rules</code> in a file for <code>flotilla apply</code>.`)
@@ -33,5 +36,4 @@
       </table></div>
     @endif
   </section>
-  @if(!model.isEmpty())<p class="muted">A topic counts for the first rule that matches its name. Sizes include all replicas. Compacted topics count only on disk.</p>@endif
 `)

@@ -28,7 +28,8 @@ final class Planner {
 
     /** Returns a validated plan. */
     Plan plan(boolean allowsLockout) {
-        new TopicDifference(this).add();
+        TopicDifference topics = new TopicDifference(this);
+        topics.add();
         // A file of topics needs no rights on the cluster.
         if (!file.acls().isEmpty() || prunes(Kind.ACLS)) {
             new AclDifference(this, allowsLockout).add();
@@ -41,6 +42,9 @@ final class Planner {
             TopicRulesSection.difference(client, file.topicRules()).ifPresent(plan.changes::add);
         }
         plan.validate();
+        if (plan.problems.isEmpty()) {
+            topics.checkTotals();
+        }
         return plan;
     }
 

@@ -2,6 +2,7 @@ package io.flotilla.cli.apply;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.StickySettings;
+import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.cli.apply.Change.Detail;
@@ -16,6 +17,8 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.topics.TopicDeletion;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.message.CreatePartitionsRequest;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.names.StateTopics;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ final class TopicDifference {
     private final Plan plan;
     private final SortedMap<String, List<Detail>> altered = new TreeMap<>();
     private final List<String> deleted = new ArrayList<>();
+    private final List<CreateTopicsRequest.Topic> created = new ArrayList<>();
 
     /** The applications that own live topics, by topic. Their topics are not the file's to prune. */
     private Map<String, String> owners = Map.of();
@@ -89,6 +93,20 @@ final class TopicDifference {
         });
     }
 
+    /** New topics that each fit a rule's totals may exceed them together. Other limits of one request do not bind the plan. */
+    void checkTotals() {
+        if (created.size() < 2) {
+            return;
+        }
+        var request = new CreateTopicsRequest(created, client.timeoutMs(), true);
+        client.retrying(() -> client.call(request, CreateTopicsResponse.class)).topics().stream()
+                .map(topic -> String.valueOf(topic.errorMessage()))
+                .filter(error -> error.contains(TopicRule.TOTAL_PARTITIONS + " is")
+                        || error.contains(TopicRule.TOTAL_SIZE + " is"))
+                .findFirst()
+                .ifPresent(error -> plan.problems.add("the file's new topics do not fit together: " + error));
+    }
+
     private boolean mayPrune(Kind kind, MetadataResponse.Topic topic) {
         return !LiveCluster.isInternal(topic) && planner.mayPrune(kind, scope -> scope.covers(topic.name()));
     }
@@ -103,6 +121,7 @@ final class TopicDifference {
                     "replication-factor", null, topic.replicationFactor().toString()));
         }
         topic.settings().forEach((key, value) -> details.add(new Detail(key, null, value)));
+        created.add(Topics.definition(name, topic.partitions(), topic.replicationFactor(), topic.settings()));
         plan.changes.add(new Change(Step.CREATE_TOPIC, name, details, List.of(), validateOnly -> new Topics(client)
                 .create(name, topic.partitions(), topic.replicationFactor(), topic.settings(), validateOnly)));
     }

@@ -327,6 +327,15 @@ class ApplyTest extends CommandFixture {
         assertThat(export("admin", "b.")).contains("b.x");
     }
 
+    @Test
+    void newTopicsThatExceedATotalTogetherAreRefusedBeforeAnyIsCreated() {
+        expect(0, "admin", "topic-rules: [{match: 'sum-.*', total-partitions: 3}]", "--yes");
+        expect(1, "admin", "topics: {sum-a: {partitions: 2}, sum-b: {partitions: 2}}", "--yes");
+        assertThat(err()).contains("do not fit together", "total-partitions is 3");
+        expect(0, "admin", "topics: {sum-c: {partitions: 2}, sum-d: {partitions: 1}}", "");
+        expect(0, "admin", "topic-rules: []", "--yes");
+    }
+
     private void expect(int exitCode, String user, String file, String options) {
         int found = run(user, "apply " + write("cluster.yaml", file) + " " + options);
         assertThat(found).as(out() + err()).isEqualTo(exitCode);

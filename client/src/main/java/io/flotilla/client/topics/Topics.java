@@ -49,19 +49,8 @@ public final class Topics {
             Integer replicationFactor,
             Map<String, String> configs,
             boolean validateOnly) {
-        List<CreateTopicsRequest.Config> settings = configs.entrySet().stream()
-                .map(entry -> CreateTopicsRequest.Config.builder()
-                        .name(entry.getKey())
-                        .value(entry.getValue())
-                        .build())
-                .toList();
         CreateTopicsRequest request = CreateTopicsRequest.builder()
-                .topics(List.of(CreateTopicsRequest.Topic.builder()
-                        .name(name)
-                        .numPartitions(partitions == null ? -1 : partitions)
-                        .replicationFactor(replicationFactor == null ? (short) -1 : replicationFactor.shortValue())
-                        .configs(settings)
-                        .build()))
+                .topics(List.of(definition(name, partitions, replicationFactor, configs)))
                 .validateOnly(validateOnly)
                 .timeoutMs(client.timeoutMs())
                 .build();
@@ -75,6 +64,23 @@ public final class Topics {
                     Operation.CREATE.onTopic(name));
             return created;
         });
+    }
+
+    /** Describes a new topic for a request. Null stands for the cluster's default. */
+    public static CreateTopicsRequest.Topic definition(
+            String name, Integer partitions, Integer replicationFactor, Map<String, String> configs) {
+        List<CreateTopicsRequest.Config> settings = configs.entrySet().stream()
+                .map(entry -> CreateTopicsRequest.Config.builder()
+                        .name(entry.getKey())
+                        .value(entry.getValue())
+                        .build())
+                .toList();
+        return CreateTopicsRequest.Topic.builder()
+                .name(name)
+                .numPartitions(partitions == null ? -1 : partitions)
+                .replicationFactor(replicationFactor == null ? (short) -1 : replicationFactor.shortValue())
+                .configs(settings)
+                .build();
     }
 
     /** Deletes a topic with all its records. */
