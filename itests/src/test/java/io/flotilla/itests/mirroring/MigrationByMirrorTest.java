@@ -45,6 +45,7 @@ final class MigrationByMirrorTest {
     private static final Path SCRIPT = Path.of("..", "bin", "flotilla").toAbsolutePath();
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final TopicPartition TOTALS = new TopicPartition(PaymentPipeline.OUTPUT, 0);
+    private static final String FOLLOW = "Keep Kafka following";
     private static final int STEP = 10;
     private static final Map<String, String> TOOLS = Map.of(
             "kafka-consumer-groups.sh", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
@@ -73,18 +74,26 @@ final class MigrationByMirrorTest {
             openTheShop();
 
             assertThat(run("Check", 0)).contains("shop", "user import");
-            assertThat(run("Move the users", 0)).contains("would import 2 users");
-            assertThat(run("Move the users", 1)).contains("Imported 2 users");
+            run("Move the users", 0);
+            assertThat(run("Move the users", 1)).contains("would import 2 users");
+            assertThat(run("Move the users", 2)).contains("Imported 2 users");
             nameTheSource(cluster.brokers());
             copy();
+            allowTheWayBack();
             moveTheConsumers();
-            moveThePipeline();
             goBackBeforeThePromotion();
             moveTheConsumers();
-            moveTheProducers();
-            keepKafkaFollowing();
+            promoteThePipeline();
+            Command follow = shell("exec " + PAGE.examples(FOLLOW).get(1).strip());
+            try (Background follower = new Background(follow, directory.resolve("follow.log"))) {
+                Await.untilAsserted(() -> assertThat(run(FOLLOW, 2)).contains("keeps Kafka up to date"));
+                pipeline.start(shopOnFlotilla);
+                moveTheProducers();
+                keepKafkaFollowing(follower, follow);
+            }
             goBack();
             assertThat(run("Stay", 0)).contains("promoted");
+            assertThat(run("Stay", 1)).contains("Deleted link old");
             cluster.brokers().assertLogsClean();
         }
     }
@@ -145,27 +154,35 @@ final class MigrationByMirrorTest {
 
     private void copy() throws IOException {
         assertThat(run("Copy", 0)).contains("Created link old", "5 topics");
+        run("Copy", 1);
         Await.untilAsserted(
                 () -> assertThat(flotilla.cli().json("mirror status old").at("/links/0/topics"))
                         .hasSize(5)
                         .allMatch(topic -> topic.get("state").asText().equals("caught_up")));
-        assertThat(run("Copy", 1)).contains("no difference");
+        assertThat(run("Copy", 2)).contains("no difference");
     }
 
-    private void moveThePipeline() throws Exception {
+    private void allowTheWayBack() throws IOException {
+        grant("--cluster --operation alter");
+        for (int step = 0; step < 3; step++) {
+            assertThat(run("Allow the way back", step)).contains("Adding ACLs");
+        }
+    }
+
+    private void promoteThePipeline() throws Exception {
         String heading = "Move applications that consume and produce";
         assertThat(run(heading, 0)).contains("This would promote 4 topics");
-        run(heading, 1);
-        pipeline.start(shopOnFlotilla);
-        // Streams purges this from its repartition topic before Kafka follows.
-        pipeline.pay();
+        assertThat(run(heading, 1)).contains("Promoted");
+        assertThat(run(heading, 2)).contains("Adding ACLs");
+        assertThat(run(FOLLOW, 0)).contains("open for 8 of 8 partitions");
+        // The producers of orders are still on Kafka.
+        shopOnKafka.clients().produce(ORDERS, "order" + 5 * STEP);
     }
 
-    private void moveTheConsumers() {
+    private void moveTheConsumers() throws IOException {
         String row = "orders +0 +" + billed.size() + " ";
-        Await.untilAsserted(
-                () -> assertThat(flotilla.cli().out("group describe billing")).containsPattern(row));
-        Await.untilAsserted(() -> assertThat(run("Move the consumers", 0)).containsPattern("(?s)" + row + ".*" + row));
+        assertThat(run("Move the consumers", 0)).containsPattern(row);
+        Await.untilAsserted(() -> assertThat(run("Move the consumers", 1)).containsPattern(row));
         bill(shopOnFlotilla);
     }
 
@@ -177,37 +194,34 @@ final class MigrationByMirrorTest {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(ORDERS.topic(), "order" + (5 * STEP - 1)))
                     .get();
-            assertThat(run("Move the producers", 0)).contains("This would promote 1 topic", "Holding");
+            flotilla.cli().out("mirror promote old --topics orders --yes --hold");
             assertThat(run("Go back before the promotion", 0)).contains("Cancelled the promotion of orders");
             producer.commitTransaction();
         }
-        grant("--group billing --operation read");
-        run("Go back before the promotion", 1);
+        for (int step = 1; step <= 3; step++) {
+            run("Go back before the promotion", step);
+        }
         bill(shopOnKafka);
     }
 
     private void moveTheProducers() throws Exception {
-        run("Move the producers", 0);
+        assertThat(run("Move the producers", 0)).contains("This would promote 1 topic");
+        assertThat(run("Move the producers", 1)).contains("Holding the promotion");
         try (var producer = shopOnFlotilla.clients().producer(Map.of())) {
-            Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(ORDERS.topic(), "order" + 5 * STEP));
-            assertThat(run("Move the producers", 1)).containsIgnoringCase("promoted");
+            Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(ORDERS.topic(), "order" + (5 * STEP + 1)));
+            assertThat(run("Move the producers", 2)).containsIgnoringCase("promoted");
             // After the records and one transaction marker.
-            assertThat(sent.get(60, TimeUnit.SECONDS).offset()).isEqualTo(5 * STEP + 1);
+            assertThat(sent.get(60, TimeUnit.SECONDS).offset()).isEqualTo(5 * STEP + 2);
         }
+        run("Move the producers", 3);
         bill(shopOnFlotilla);
     }
 
-    private void keepKafkaFollowing() throws Exception {
-        String heading = "Keep Kafka following";
-        grant("--cluster --operation alter");
-        run(heading, 0);
-        assertThat(run(heading, 1)).contains("open for 9 of 9 partitions");
+    private void keepKafkaFollowing(Background follower, Command follow) throws Exception {
         assertThatThrownBy(() -> shopOnKafka.clients().produce(ORDERS, "stray"))
                 .hasCauseInstanceOf(AuthorizationException.class);
 
-        Command follow = shell("exec " + PAGE.examples(heading).get(2));
-        try (Background follower = new Background(follow, directory.resolve("follow.log"));
-                Admin admin = kafka.clients().admin()) {
+        try (Admin admin = kafka.clients().admin()) {
             payUntilKafkaFollows(follower, admin);
             follower.kill();
             follower.start(follow);
@@ -240,7 +254,7 @@ final class MigrationByMirrorTest {
 
     private void goBack() throws Exception {
         String[] orders = Clients.numbered("order", 6 * STEP);
-        shopOnFlotilla.clients().produce(ORDERS, Arrays.copyOfRange(orders, 5 * STEP + 1, orders.length));
+        shopOnFlotilla.clients().produce(ORDERS, Arrays.copyOfRange(orders, 5 * STEP + 2, orders.length));
         pipeline.finishAndCheck();
 
         assertThat(run("Go back", 0)).contains("Returned and verified", "moved 2 groups");

@@ -129,7 +129,8 @@ final class ReturnGroups {
     /** Returns the groups whose offsets travel. */
     List<String> names() {
         return waiting.values().stream()
-                .filter(group -> !plan(group, problem -> {}).isEmpty() || isSelected(group))
+                .filter(group ->
+                        isSelected(group) || !plan(group, problem -> {}).isEmpty())
                 .map(GroupSnapshot::id)
                 .toList();
     }
@@ -233,7 +234,14 @@ final class ReturnGroups {
                                 .add(group.id()));
             });
         }
-        checks.claimGroupOffsets(highestStaying);
+        try {
+            checks.claimGroupOffsets(highestStaying);
+        } catch (ClientException e) {
+            if (e.retriable()) {
+                throw e;
+            }
+            problems.add("on Kafka, " + e.getMessage());
+        }
         commits.forEach(Runnable::run);
         held.forEach((partition, groups) -> problems.add(heldBy(partition, groups)));
         return List.copyOf(problems);
