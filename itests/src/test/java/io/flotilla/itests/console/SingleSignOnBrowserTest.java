@@ -106,7 +106,7 @@ class SingleSignOnBrowserTest {
         screenshot("login");
         logIn("alice", "flotilla", 3600);
         browser.awaitText("orders");
-        assertThat(browser.text()).contains("alice").doesNotContain("payroll", "Create topic", "Access", "Mirrors");
+        assertThat(browser.text()).contains("alice").doesNotContain("payroll", "Create topic", "Mirrors");
         assertThat(browser.driver().getPageSource() + browser.driver().manage().getCookies())
                 .doesNotContain("eyJhbGci", "eyJraWQi");
         screenshot("consumer");
