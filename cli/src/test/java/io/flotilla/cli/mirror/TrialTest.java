@@ -129,10 +129,12 @@ class TrialTest extends CommandFixture {
         }
         create(source, "orders-retry", 1);
         create(source, "orders-clash", 3);
+        must(source, "group seek billing --create consumer --to-end --topic orders-retry");
+        must(source, "group seek " + ReturnProgress.id("old") + " --create consumer --to-end --topic orders-clash");
         awaitRounds();
         assertThat(must(here, "mirror status old"))
                 .contains("orders-clash: a topic of this name exists here; delete it")
-                .doesNotContain("orders-retry");
+                .doesNotContain("orders-retry", "Warning");
         assertThat(must(here, "mirror verify old")).contains("orders-clash").doesNotContain("no difference");
 
         for (String topic : List.of("orders", "orders-retry", "orders-clash")) {

@@ -2,6 +2,7 @@ package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.mirror.rules.GroupTopics;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +15,8 @@ final class MissingTopics {
     /** Returns a clause with the command that adds them, given the link's pattern and the source's topics that match it. */
     static Optional<String> describe(
             MetadataImage image, String link, String pattern, Set<String> matching, GroupTopics groups) {
-        GroupTopics.LeftOut missing =
-                groups.leftOut(name -> image.topic(name) == null ? matching.contains(name) : isCopy(image, name));
+        GroupTopics.LeftOut missing = groups.leftOut(
+                name -> isCovered(image, link, name) || (image.topic(name) == null && matching.contains(name)));
         if (missing.byGroup().isEmpty()) {
             return Optional.empty();
         }
@@ -35,7 +36,7 @@ final class MissingTopics {
         // Unlike the round's image, this has the mirrors that the round has created.
         MetadataImage image = round.services().image();
         List<String> missing = topics.stateOf(group).stream()
-                .filter(name -> !isCopy(image, name))
+                .filter(name -> !isCovered(image, round.link().name(), name))
                 .toList();
         List<String> mirrors = topics.neededBy(group).stream()
                 .filter(name -> TopicSync.isOwn(image, round.link().name(), name))
@@ -52,8 +53,12 @@ final class MissingTopics {
         }
     }
 
-    private static boolean isCopy(MetadataImage image, String name) {
+    /** Whether the topic here is a copy of the source's, or the original that a return copies there. */
+    private static boolean isCovered(MetadataImage image, String link, String name) {
         TopicInfo local = image.topic(name);
-        return local != null && image.mirrors().topic(local.id()) != null;
+        MirrorLink known = image.mirrors().link(link);
+        return local != null
+                && (image.mirrors().topic(local.id()) != null
+                        || (known != null && known.retiredTopics().contains(name)));
     }
 }

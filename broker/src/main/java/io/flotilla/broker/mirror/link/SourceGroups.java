@@ -10,6 +10,7 @@ import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.OffsetFetchResponse;
+import io.flotilla.wire.message.ReturnProgress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -84,6 +85,7 @@ final class SourceGroups {
         Map<String, Set<String>> committed = new HashMap<>();
         commits.forEach((id, offsets) ->
                 committed.put(id, offsets.stream().map(Commit::topic).collect(Collectors.toSet())));
+        committed.keySet().removeIf(ReturnProgress::isKeptIn);
         return new GroupTopics(committed, listed.keySet(), new HashSet<>(source.names()));
     }
 
