@@ -31,7 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 /** {@code mirror return} to a real Kafka, which a subclass starts. Each test has its own link, which also prefixes its topics. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ReturnScenarios {
-    private static final int MAX_TESTS = 12;
+    private static final int MAX_TESTS = 16;
 
     final Path directory = TestDirectory.empty(getClass().getSimpleName());
     Clients source;

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -130,6 +131,33 @@ final class ReturnToKafkaTest extends ReturnScenarios {
                 other.commitTransaction();
                 Await.untilAsserted(() -> assertThat(offsetsOnKafka()).isEqualTo(offsets));
             }
+        }
+    }
+
+    @Test
+    void theWayStaysOpenForOtherTopicsWhileAPartitionHasNoLeader() throws Exception {
+        TopicPartition orders = create("orders", 1, Map.of());
+        TopicPartition lonely = new TopicPartition(link + "-lonely", 0);
+        get(there.createTopics(List.of(new NewTopic(lonely.topic(), Map.of(0, List.of(1)))))
+                .all());
+        promote();
+        try (Background command = new Background(follower(), log())) {
+            awaitLog("Kafka follows 2 of 2");
+            kafka.kill(1);
+            target.produce(lonely, "output");
+            var offsets = Map.of(orders, new OffsetAndMetadata(2));
+            get(here.alterConsumerGroupOffsets(link, offsets).all());
+            try {
+                awaitLog("group offsets stop following (" + link + "), because " + lonely);
+                target.produce(orders, "new");
+                Await.until("the other topic follows", () -> end(there, orders) == 3);
+                assertThat(offsetsOnKafka()).isEmpty();
+            } finally {
+                kafka.start(1);
+                kafka.awaitReady();
+            }
+            Await.untilAsserted(() -> assertThat(offsetsOnKafka()).isEqualTo(offsets));
+            assertReturned(lonely);
         }
     }
 
