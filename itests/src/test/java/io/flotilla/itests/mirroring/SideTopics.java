@@ -103,7 +103,7 @@ final class SideTopics {
         return valuePrefix + values++;
     }
 
-    /** Returns the topics that a return must refuse. That depends on how far {@code --follow} came, which must have stopped. */
+    /** Returns the topics that a return must refuse. That depends on how far {@code --follow} has come. */
     Map<String, Cause> mustBeRefused() throws Exception {
         Map<String, Cause> causes = new TreeMap<>();
         for (String name : living()) {
@@ -131,6 +131,8 @@ final class SideTopics {
     }
 
     private List<String> living() {
-        return topics.keySet().stream().filter(name -> !topics.get(name).deleted).toList();
+        return topics.keySet().stream()
+                .filter(name -> !topics.get(name).deleted)
+                .toList();
     }
 }

@@ -41,7 +41,14 @@ record TotalsApplication(String group, String input) {
     void run(TrialCluster cluster, Run run) throws Exception {
         List<String> topics = run.drains() ? List.of(input, repartition()) : List.of(input);
         Map<String, Object> settings = Map.of(
-                "group.id", group, "enable.auto.commit", false, "isolation.level", "read_committed", "fetch.max.wait.ms", 20);
+                "group.id",
+                group,
+                "enable.auto.commit",
+                false,
+                "isolation.level",
+                "read_committed",
+                "fetch.max.wait.ms",
+                20);
         try (var producer = cluster.clients().producer(Map.of("transactional.id", group));
                 var consumer = cluster.clients().consumer(settings)) {
             producer.initTransactions();

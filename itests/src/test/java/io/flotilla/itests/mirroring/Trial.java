@@ -148,7 +148,7 @@ final class Trial implements AutoCloseable {
                 if (follower == null) {
                     startFollowing();
                 }
-                awaitFollower();
+                awaitFollower(side);
             }
         }
     }
@@ -156,7 +156,8 @@ final class Trial implements AutoCloseable {
     /** Sends payments to wherever their producers are, and runs the application. */
     private void pay(TrialCluster applicationCluster, boolean drains) throws Exception {
         var run = new TotalsApplication.Run(drains, random.nextInt(3) == 0, random.nextInt(4) > 0);
-        steps.add("pay" + (drains ? "" : " with backlog") + (run.aborts() ? " and abort" : "") + (run.purges() ? " and purge" : ""));
+        steps.add("pay" + (drains ? "" : " with backlog") + (run.aborts() ? " and abort" : "")
+                + (run.purges() ? " and purge" : ""));
         send(totals.input(), paid, 5 + random.nextInt(40));
         if (applicationCluster.equals(flotilla) && !promoted.contains(totals.input())) {
             awaitCopy(List.of(totals.input()));
@@ -184,11 +185,13 @@ final class Trial implements AutoCloseable {
     }
 
     private void awaitCopy(List<String> topics) {
-        Await.untilAsserted(() -> assertThat(flotilla.ends(topics)).as("the copy").isEqualTo(kafka.ends(topics)));
+        Await.untilAsserted(
+                () -> assertThat(flotilla.ends(topics)).as("the copy").isEqualTo(kafka.ends(topics)));
     }
 
     private String returnCommand() {
-        return "mirror return %s --source %s --yes".formatted(link, kafka.clients().bootstrap());
+        return "mirror return %s --source %s --yes"
+                .formatted(link, kafka.clients().bootstrap());
     }
 
     private void startFollowing() {
@@ -215,18 +218,27 @@ final class Trial implements AutoCloseable {
         }
     }
 
-    /** No side topic or purge may hold up the output, the orders or their group. */
-    private void awaitFollower() {
+    /** Nothing may hold up the output or the orders. A blocked topic may hold a group's output, and then the status must name it. */
+    private void awaitFollower(SideTopics side) throws Exception {
         steps.add("await follower");
         List<String> topics = List.of(totals.output(), orders.topic());
-        Await.untilAsserted(() -> {
-            assertThat(kafka.ends(topics)).as("Kafka's ends").isEqualTo(flotilla.ends(topics));
-            assertBilled();
-        });
+        Await.untilAsserted(
+                () -> assertThat(kafka.ends(topics)).as("Kafka's ends").isEqualTo(flotilla.ends(topics)));
+        Set<String> blocked = side.mustBeRefused().keySet();
+        Await.until(
+                "billing follows, or the status says why not",
+                () -> kafka.offsets(billing).equals(billed()) || isReported(blocked));
     }
 
-    private void assertBilled() throws Exception {
-        assertThat(kafka.offsets(billing)).as("billing on Kafka").isEqualTo(Map.of(orders, ordered.size() - 1L));
+    private boolean isReported(Set<String> blocked) {
+        return !blocked.isEmpty()
+                && cli.run("mirror status " + link).lines().stream()
+                        .anyMatch(line ->
+                                line.contains("blocked") && blocked.stream().anyMatch(line::contains));
+    }
+
+    private Map<TopicPartition, Long> billed() {
+        return Map.of(orders, ordered.size() - 1L);
     }
 
     private void goBack(SideTopics side) throws Exception {
@@ -250,7 +262,7 @@ final class Trial implements AutoCloseable {
         promoted.clear();
         side.assertReturned(causes);
         assertThat(kafka.read(orders.topic())).as("orders on Kafka").isEqualTo(ordered);
-        assertBilled();
+        assertThat(kafka.offsets(billing)).as("billing on Kafka").isEqualTo(billed());
         pay(kafka, true);
         Await.untilAsserted(() -> assertTotals(kafka));
     }
@@ -263,9 +275,8 @@ final class Trial implements AutoCloseable {
         causes.forEach((topic, cause) -> assertThat(problems)
                 .as("a problem for %s in %s", cause, topic)
                 .anyMatch(line -> line.contains(topic) && line.contains(cause.words)));
-        assertThat(problems)
-                .as("problems beside %s", causes)
-                .allMatch(line -> causes.keySet().stream().anyMatch(line::contains));
+        assertThat(problems).as("problems beside %s", causes).allMatch(line -> causes.keySet().stream()
+                .anyMatch(line::contains));
     }
 
     private void assertTotals(TrialCluster cluster) throws Exception {
