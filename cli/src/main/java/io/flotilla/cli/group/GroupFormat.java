@@ -77,7 +77,8 @@ record GroupFormat(
         }
         notes().forEach(out::println);
         expired.forEach(loss -> out.println(loss.note()));
-        history.filter(known -> known.count() > 0).ifPresent(known -> out.println(Escapes.line(known.summary())));
+        // The rebalance that formed the group is no news.
+        history.filter(known -> known.count() > 1).ifPresent(known -> out.println(Escapes.line(known.summary())));
     }
 
     private List<String> notes() {
