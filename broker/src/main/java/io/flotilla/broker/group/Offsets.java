@@ -93,6 +93,7 @@ final class Offsets {
         boolean mayBeSeek = !transactional && namesNoMember(command);
         // Only a complete pause lets a seek pass while there are members.
         boolean liveSeek = mayBeSeek && hasMembers(group == null ? new Group(command.groupId()) : group);
+        pauses.noteProgress(stored, command);
         long growth = 0;
         for (CommitCommand.OffsetToCommit each : command.offsets()) {
             String metadata = each.metadata() == null ? "" : each.metadata();
@@ -101,7 +102,7 @@ final class Offsets {
                 continue;
             }
             results.add(ErrorCode.NONE);
-            if (!mayBeSeek && pauses.ignores(command.groupId(), stored, each, idle)) {
+            if (!mayBeSeek && pauses.ignores(command.groupId(), stored, each, idle, transactional)) {
                 continue;
             }
             TopicPartition partition = each.partition();

@@ -73,15 +73,36 @@ final class Pauses {
         return command.offsets().stream().allMatch(each -> isSuperseded(table, each) || isStored(table, each));
     }
 
-    /** Returns whether a member's commit of an offset must have no effect. */
-    boolean ignores(String groupId, OffsetTable table, CommitCommand.OffsetToCommit commit, boolean idle) {
-        LiveSeek seek = seek(table, commit.partition());
-        // Only in a later pause can an idle member have read since the seek.
-        if (idle && seek != null && !(seek.isFetched() && isRequested(groupId))) {
-            seek.addOldPosition(commit.offset());
-            return true;
+    /** Tells a group's live seeks whether a member's commit shows work in other partitions. */
+    void noteProgress(OffsetTable table, CommitCommand command) {
+        if (!table.seeks().isEmpty() && command.offsets().stream().anyMatch(each -> isNew(table, each))) {
+            table.seeks().forEach(seek -> seek.markBusy(context.clock().millis()));
         }
-        return isSuperseded(table, commit) || (idle && isStored(table, commit));
+    }
+
+    /** Returns whether a member's commit of an offset must have no effect. */
+    boolean ignores(
+            String groupId,
+            OffsetTable table,
+            CommitCommand.OffsetToCommit commit,
+            boolean idle,
+            boolean transactional) {
+        LiveSeek seek = seek(table, commit.partition());
+        if (seek == null) {
+            return idle && isStored(table, commit);
+        }
+        // Only in a later pause can an idle member have read since the seek.
+        if (idle && !(seek.isFetched() && isRequested(groupId))) {
+            seek.addOldPosition(commit.offset());
+        } else if (!seek.supersedes(commit.offset())) {
+            // A transaction's output would commit without its offsets, so doubt does not suffice there.
+            return idle
+                    ? isStored(table, commit)
+                    : !transactional
+                            && seek.mayRepeat(commit.offset(), context.clock().millis());
+        }
+        seek.markRepeated();
+        return true;
     }
 
     /** Returns the {@link LiveSeek#replaced} to store with a live seek. */
@@ -100,7 +121,7 @@ final class Pauses {
             partitions.stream()
                     .map(partition -> seek(group.offsets, partition))
                     .filter(Objects::nonNull)
-                    .forEach(LiveSeek::markFetched);
+                    .forEach(seek -> seek.markFetched(context.clock().millis()));
         }
     }
 
@@ -108,7 +129,9 @@ final class Pauses {
     void loaded() {
         groups.values().stream()
                 .filter(group -> !group.offsets.seeks().isEmpty() && isAssigned(group))
-                .forEach(group -> group.offsets.seeks().forEach(LiveSeek::markFetched));
+                .forEach(group -> group.offsets
+                        .seeks()
+                        .forEach(seek -> seek.markFetched(context.clock().millis())));
     }
 
     private boolean isAssigned(Group group) {
@@ -121,6 +144,11 @@ final class Pauses {
     private static boolean isSuperseded(OffsetTable table, CommitCommand.OffsetToCommit commit) {
         LiveSeek seek = seek(table, commit.partition());
         return seek != null && seek.supersedes(commit.offset());
+    }
+
+    private static boolean isNew(OffsetTable table, CommitCommand.OffsetToCommit commit) {
+        LiveSeek seek = seek(table, commit.partition());
+        return !isStored(table, commit) && (seek == null || !seek.isOldPosition(commit.offset()));
     }
 
     private static boolean isStored(OffsetTable table, CommitCommand.OffsetToCommit commit) {

@@ -16,6 +16,9 @@ public final class LiveSeek {
     /** The seek, its key and a few old positions. */
     static final int HEAP_BYTES = 400;
 
+    /** How long a member that reads nothing else may need to get its first records from the target. */
+    public static final long FIRST_READ_MS = 2_000;
+
     private static final int MAX_OLD_POSITIONS = 8;
 
     private final long target;
@@ -25,6 +28,12 @@ public final class LiveSeek {
     private final Set<Long> oldPositions = new HashSet<>();
 
     private boolean fetched;
+
+    /** Whether a member has committed an old position that it cannot have read again. Such an application will also repeat it later. */
+    private boolean repeated;
+
+    /** When the members last had other work than this partition, in milliseconds since the epoch. */
+    private long busyMs;
 
     LiveSeek(long target, long replaced) {
         this.target = target;
@@ -42,8 +51,29 @@ public final class LiveSeek {
         return fetched;
     }
 
-    public void markFetched() {
-        fetched = true;
+    public void markFetched(long nowMs) {
+        if (!fetched) {
+            fetched = true;
+            busyMs = nowMs;
+        }
+    }
+
+    /** Notes that the members have advanced in other partitions, which can keep them from this one for minutes. */
+    public void markBusy(long nowMs) {
+        busyMs = nowMs;
+    }
+
+    public void markRepeated() {
+        repeated = true;
+    }
+
+    public boolean isOldPosition(long offset) {
+        return oldPositions.contains(offset);
+    }
+
+    /** Returns whether a commit probably repeats an old position, and the application will send it again if it is progress after all. */
+    public boolean mayRepeat(long offset, long nowMs) {
+        return repeated && isOldPosition(offset) && nowMs - busyMs < FIRST_READ_MS;
     }
 
     /** Notes a position that a member reached before the seek. */
@@ -55,6 +85,6 @@ public final class LiveSeek {
 
     /** Returns whether a commit repeats an old position. One above the target is progress once a member may have read up to it again. */
     public boolean supersedes(long offset) {
-        return oldPositions.contains(offset) && (!fetched || offset < target);
+        return isOldPosition(offset) && (!fetched || offset < target);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.CommitCommand;
 import io.flotilla.broker.group.classic.MemberIdentity;
+import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Collection;
@@ -121,6 +122,37 @@ final class PauseTest {
         assertThat(commit(isClassic, transactional, 10)).isEqualTo(ErrorCode.NONE);
         assertThat(fetch()).isEqualTo(6);
         assertThat(commit(isClassic, transactional, 10)).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).as("after the first poll").isEqualTo(transactional ? 10 : 6);
+        bed.loop.advance(LiveSeek.FIRST_READ_MS);
+        assertThat(commit(isClassic, transactional, 10)).isEqualTo(ErrorCode.NONE);
+        assertThat(committed()).isEqualTo(10);
+    }
+
+    @Test
+    void aRewoundPartitionKeepsItsSeekWhileTheMemberWorksThroughAnother() {
+        pauseAtTen(false);
+        seek(6);
+        commit(false, false, 10);
+        resume(false);
+        fetch();
+        bed.loop.advance(LiveSeek.FIRST_READ_MS);
+        assertThat(bed.commit(modern.id, modern.epoch, 1)).isEqualTo(ErrorCode.NONE);
+        commit(false, false, 10);
+        assertThat(committed()).isEqualTo(6);
+
+        bed.loop.advance(LiveSeek.FIRST_READ_MS);
+        assertThat(bed.commit(modern.id, modern.epoch, 1)).as("no progress").isEqualTo(ErrorCode.NONE);
+        commit(false, false, 10);
+        assertThat(committed()).isEqualTo(10);
+    }
+
+    @Test
+    void anApplicationThatCommitsOnlyWhatItHasReadIsNotDelayed() {
+        pauseAtTen(false);
+        seek(6);
+        resume(false);
+        fetch();
+        commit(false, false, 10);
         assertThat(committed()).isEqualTo(10);
     }
 
