@@ -6,6 +6,7 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.component.ComponentProvider;
 import io.flotilla.broker.component.Components;
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.Machine;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.core.BootstrapException;
 import io.flotilla.broker.core.BrokerParts;
@@ -206,13 +207,17 @@ public final class Broker {
 
     /** @param closeEnvironment called last when the broker stops, and when it cannot start */
     static Broker start(
-            BrokerConfig config,
+            BrokerConfig given,
             Environment environment,
             Metrics metrics,
             Rules rules,
             OptionalComponents optional,
             Runnable closeEnvironment)
             throws StartException {
+        BrokerConfig config = given.on(Machine.of(
+                environment.scheduler().processorCount(),
+                environment.memory(),
+                environment.files().maxOpenFiles()));
         config.warning().ifPresent(LOG::warn);
         BrokerParts parts = null;
         Broker broker = null;

@@ -40,7 +40,8 @@ public record BalanceSettings(
                         : NEVER,
                 layers.value(BalanceProperties.LEADER_IMBALANCE_CHECK_SECONDS) * 1_000L,
                 layers.value(BalanceProperties.REBUILD_DELAY_MS),
-                layers.value(BalanceProperties.REBALANCE_MOVES),
+                layers.explicitValue(BalanceProperties.REBALANCE_MOVES)
+                        .orElse(BalanceProperties.defaultMoves(image.brokers().size())),
                 layers.value(StorageProperties.MIN_FREE_BYTES),
                 // An older metadata leader would undo it.
                 image.features().allows(FormatGate.LEADER_PREFERENCE)

@@ -95,6 +95,19 @@ public final class BrokerConfig {
         return new ConfigReader("configuration").overrides(properties).finish();
     }
 
+    /** Returns this configuration with the defaults that follow from the machine. */
+    public BrokerConfig on(Machine machine) {
+        SortedMap<String, String> allDerived = new TreeMap<>(derived);
+        SortedMap<String, Object> allValues = new TreeMap<>(values);
+        machine.defaults(this).forEach((property, value) -> {
+            if (explicit(property) == null) {
+                allDerived.put(property.name(), value.toString());
+                allValues.put(property.name(), value);
+            }
+        });
+        return new BrokerConfig(texts, allDerived, allValues, listeners, warning, firstStartProblem);
+    }
+
     /** The value that counts: the one set, else the default, else null. */
     @SuppressWarnings("unchecked") // only values parsed by the property itself are put under its name
     public <T> T get(Property<T> property) {
@@ -112,7 +125,7 @@ public final class BrokerConfig {
         return texts;
     }
 
-    /** Defaults that follow from other properties, by name. */
+    /** Defaults that follow from other properties or the {@linkplain #on machine}, by name. */
     public SortedMap<String, String> derivedDefaults() {
         return derived;
     }
@@ -181,12 +194,11 @@ public final class BrokerConfig {
                 .toList();
     }
 
-    /**
-     * Number of event loops; at least one. Half of a broker's work is writing and syncing files, which other threads do; more loops
-     * than the other half needs only hand work to each other.
-     */
+    /** Number of event loops; at least one. */
     public int eventLoops() {
         int configured = get(BrokerProperties.NUM_NETWORK_THREADS);
-        return configured > 0 ? configured : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        return configured > 0
+                ? configured
+                : Machine.eventLoops(Runtime.getRuntime().availableProcessors());
     }
 }

@@ -133,6 +133,7 @@ public final class BrokerParts {
             directories.opened().forEach(directory -> {
                 directory.setRecheckMs(config.get(StorageProperties.RECHECK_INTERVAL_MS));
                 directory.setRedoBytes(config.get(StorageProperties.REDO_BYTES));
+                directory.setConcurrentSyncs(config.get(BrokerProperties.NUM_IO_THREADS));
                 directory.setMaxOpenSegments(maxOpenSegments(config, directory));
             });
             return new BrokerParts(config, environment, clock, metrics, rules, directories);

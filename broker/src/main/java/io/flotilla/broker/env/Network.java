@@ -9,6 +9,9 @@ import java.util.function.Supplier;
  * and that many bytes, as Kafka's protocol has it; the adapter adds and removes the length.
  */
 public interface Network {
+    /** The lowest {@link #maxLanes}. */
+    int MIN_LANES = 128;
+
     /**
      * Accepts connections; each gets its own handler and a loop of the scheduler's.
      *
@@ -41,6 +44,11 @@ public interface Network {
 
     /** Changes {@code max.connections} and {@code max.connections.per.ip}. Open connections stay open. */
     default void limitConnections(int max, int maxPerHost) {}
+
+    /** How many lanes of other brokers may be open at once, so that they leave slots for the links themselves. Never decreases. */
+    default int maxLanes() {
+        return MIN_LANES;
+    }
 
     default ConnectionUsage connectionUsage() {
         return ConnectionUsage.UNLIMITED;

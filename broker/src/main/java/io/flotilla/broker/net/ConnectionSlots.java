@@ -1,6 +1,7 @@
 package io.flotilla.broker.net;
 
 import io.flotilla.broker.env.ConnectionUsage;
+import io.flotilla.broker.env.Network;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -24,10 +25,13 @@ final class ConnectionSlots {
     private static final int MAX_HEADROOM = 1000;
     private static final int SLOTS_PER_HEADROOM_SLOT = 10;
 
-    /** More than a cluster has brokers, because a client also counts until its first frame identifies it. */
-    private static final int BROKERS_ONLY_PER_HOST = 256;
+    private static final int SLOTS_PER_LANE = 10;
+    private static final int MAX_LANES = 4096;
 
-    private static final int BROKERS_ONLY_TOTAL = 2 * BROKERS_ONLY_PER_HOST;
+    /** The slots for brokers besides their lanes. More than a cluster has brokers, because a client also counts until its first frame identifies it. */
+    private static final int LINKS_PER_HOST = 128;
+
+    private static final int LINKS_TOTAL = 3 * LINKS_PER_HOST;
 
     /** How the broker treats a connection. */
     enum Admission {
@@ -90,6 +94,9 @@ final class ConnectionSlots {
     /** Never shrinks, so that a lower limit leaves the operator a way in to undo it. */
     private int headroom = MIN_HEADROOM;
 
+    /** Never shrinks, because open lanes keep their slots. */
+    private int maxLanes = Network.MIN_LANES;
+
     ConnectionSlots(int max, int maxPerHost, int maxWaiting) {
         this.maxWaiting = maxWaiting;
         limit(max, maxPerHost);
@@ -99,7 +106,12 @@ final class ConnectionSlots {
         this.max = max;
         this.maxPerHost = maxPerHost;
         headroom = Math.max(headroom, Math.min(MAX_HEADROOM, max / SLOTS_PER_HEADROOM_SLOT));
+        maxLanes = Math.max(maxLanes, Math.min(MAX_LANES, max / SLOTS_PER_LANE));
         serveWaiting();
+    }
+
+    synchronized int maxLanes() {
+        return maxLanes;
     }
 
     synchronized Slot claim(InetAddress host) {
@@ -144,8 +156,8 @@ final class ConnectionSlots {
                 return Admission.WAITING;
             }
         }
-        boolean hasRoom = host.of(Admission.BROKERS_ONLY) < BROKERS_ONLY_PER_HOST
-                && total.of(Admission.BROKERS_ONLY) < BROKERS_ONLY_TOTAL;
+        boolean hasRoom = host.of(Admission.BROKERS_ONLY) < maxLanes + LINKS_PER_HOST
+                && total.of(Admission.BROKERS_ONLY) < maxLanes + LINKS_TOTAL;
         return hasRoom ? Admission.BROKERS_ONLY : Admission.REFUSED;
     }
 

@@ -148,6 +148,11 @@ public final class NettyNetwork implements Network {
     }
 
     @Override
+    public int maxLanes() {
+        return slots.maxLanes();
+    }
+
+    @Override
     public ConnectionUsage connectionUsage() {
         return slots.usage();
     }

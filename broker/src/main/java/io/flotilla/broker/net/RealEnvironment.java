@@ -1,6 +1,7 @@
 package io.flotilla.broker.net;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.Machine;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.RemoteStorageProperties;
 import io.flotilla.broker.env.Environment;
@@ -28,8 +29,12 @@ public final class RealEnvironment implements AutoCloseable {
      *
      * @throws ObjectStoreException if the store's properties or credentials are wrong
      */
-    public static RealEnvironment open(BrokerConfig config, FileSystem files, Metrics metrics)
+    public static RealEnvironment open(BrokerConfig given, FileSystem files, Metrics metrics)
             throws ObjectStoreException {
+        SystemClock clock = new SystemClock();
+        MemoryPlan memory = MemoryPlan.ofJvm(clock::nanoTime);
+        BrokerConfig config =
+                given.on(Machine.of(Runtime.getRuntime().availableProcessors(), memory, files.maxOpenFiles()));
         ObjectStore store = config.get(RemoteStorageProperties.ENABLE) ? ObjectStores.open(config, files) : null;
         NettyScheduler scheduler = new NettyScheduler(config.eventLoops(), config.get(BrokerProperties.NUM_IO_THREADS));
         scheduler.monitor(metrics);
@@ -40,8 +45,6 @@ public final class RealEnvironment implements AutoCloseable {
                 NetworkLimits.DEFAULT.backlog(),
                 config.get(BrokerProperties.SOCKET_SEND_BUFFER),
                 config.get(BrokerProperties.SOCKET_RECEIVE_BUFFER));
-        SystemClock clock = new SystemClock();
-        MemoryPlan memory = MemoryPlan.ofJvm(clock::nanoTime);
         return new RealEnvironment(
                 scheduler,
                 new Environment(

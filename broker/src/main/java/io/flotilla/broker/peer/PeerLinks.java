@@ -49,7 +49,8 @@ public final class PeerLinks implements Peers {
         this.environment = environment;
         this.metrics = metrics;
         this.logThrottle = new LogThrottle(environment.clock());
-        this.reception = new PeerReception(identity, environment.clock(), this::greeted, this::dialedAddress);
+        this.reception = new PeerReception(
+                identity, environment.clock(), this::greeted, this::dialedAddress, environment.network()::maxLanes);
         this.relays = new PeerRelays(identity.nodeId(), this, reception);
         this.home = environment.scheduler().loop(0);
         metrics.peersConnected.follow(

@@ -18,11 +18,12 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 
 /**
  * Decides which brokers may link to this one, and knows which have. A node id belongs to the process that greeted with it
@@ -37,14 +38,13 @@ final class PeerReception {
 
     /** In a handshake: this is no lane. In its answer: this broker takes no lanes. */
     static final long NO_SESSION = 0;
-    /** Of all brokers together: half of the connections that a listener keeps for brokers when clients have taken all others. */
-    static final int MAX_LANES = 128;
 
     private final PeerIdentity identity;
     private final Clock clock;
     private final Greeted greeted;
     private final ForeignCallers foreign;
     private final IntFunction<Optional<HostPort>> dialedAddress;
+    private final IntSupplier maxLanes;
 
     /** By node id, the incarnation that last answered at the broker's address. */
     private final ConcurrentMap<Integer, Long> reached = new ConcurrentHashMap<>();
@@ -56,13 +56,22 @@ final class PeerReception {
     private final ConcurrentMap<Integer, Long> relaySessions = new ConcurrentHashMap<>();
 
     private final AtomicLong sessions = new AtomicLong(NO_SESSION);
-    private final Semaphore freeLanes = new Semaphore(MAX_LANES);
+    private final AtomicInteger openLanes = new AtomicInteger();
 
     private volatile String callersCluster;
     private volatile boolean closed;
 
-    /** @param dialedAddress where this broker dials a node id */
-    PeerReception(PeerIdentity identity, Clock clock, Greeted greeted, IntFunction<Optional<HostPort>> dialedAddress) {
+    /**
+     * @param dialedAddress where this broker dials a node id
+     * @param maxLanes of all brokers together
+     */
+    PeerReception(
+            PeerIdentity identity,
+            Clock clock,
+            Greeted greeted,
+            IntFunction<Optional<HostPort>> dialedAddress,
+            IntSupplier maxLanes) {
+        this.maxLanes = maxLanes;
         this.dialedAddress = dialedAddress;
         this.identity = identity;
         this.clock = clock;
@@ -195,8 +204,11 @@ final class PeerReception {
         if (guest == null || guest.incarnation != hello.incarnation() || guest.session != hello.session()) {
             return new Rejected(ErrorCode.INVALID_REQUEST, "its link has ended");
         }
-        if (!freeLanes.tryAcquire()) {
-            return new Rejected(ErrorCode.INVALID_REQUEST, "that broker has " + MAX_LANES + " such connections");
+        int max = maxLanes.getAsInt();
+        if (openLanes.getAndUpdate(open -> open < max ? open + 1 : open) >= max) {
+            return new Rejected(
+                    ErrorCode.INVALID_REQUEST,
+                    "that broker has " + max + " such connections; raise its max.connections");
         }
         guest.lanes.add(lane);
         if (guest.gone || isOutlived(guest)) {
@@ -226,7 +238,7 @@ final class PeerReception {
     }
 
     void laneClosed() {
-        freeLanes.release();
+        openLanes.decrementAndGet();
     }
 
     void answer(Verdict verdict, PeerHelloResponse.Builder answer) {

@@ -40,6 +40,20 @@ class BalanceChangesTest {
     }
 
     @Test
+    void aLargerClusterMovesMorePartitionsUnlessALimitIsSet() {
+        var image = Controllers.withBrokers(9).image();
+        var none = new TreeMap<String, String>();
+        var set = new TreeMap<>(Map.of("replica.rebalance.concurrent.moves", "20"));
+
+        assertThat(BalanceSettings.of(new ConfigLayers(none, none, none), image).maxMoves())
+                .isEqualTo(45);
+        assertThat(BalanceSettings.of(new ConfigLayers(none, none, set), image).maxMoves())
+                .isEqualTo(20);
+        assertThat(BalanceSettings.of(new ConfigLayers(none, set, none), image).maxMoves())
+                .isEqualTo(20);
+    }
+
+    @Test
     void refusesToDecommissionTheLastBrokerOfARackThatAPartitionNeeds() {
         start("a", "b", "c", "a");
 

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionSlotsTest {
     private final ConnectionSlots slots = new ConnectionSlots(1000, Integer.MAX_VALUE, 10);
@@ -23,6 +25,23 @@ class ConnectionSlotsTest {
         assertThat(open(1, 10)).allMatch(slot -> slot.admission == Admission.REFUSED);
         assertThat(open(2, 50)).allMatch(slot -> slot.admission == Admission.HEADROOM);
         assertThat(slots.usage().busiestHost()).isEqualTo("127.0.0.1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 128", "1000, 128", "10000, 1000", "47952, 4096", "2147483647, 4096"})
+    void lanesGrowWithTheLimit(int maxConnections, int lanes) {
+        assertThat(new ConnectionSlots(maxConnections, 1, 0).maxLanes()).isEqualTo(lanes);
+    }
+
+    @Test
+    void allLanesLeaveSlotsForLinksEvenAfterTheLimitFalls() throws IOException {
+        slots.limit(10_000, 1);
+        slots.limit(1, 1);
+        open(1, 1);
+
+        assertThat(slots.maxLanes()).isEqualTo(1000);
+        assertThat(open(1, 1000 + 128)).allMatch(slot -> slot.admission == Admission.BROKERS_ONLY);
+        assertThat(open(1, 1)).allMatch(slot -> slot.admission == Admission.REFUSED);
     }
 
     @Test

@@ -32,6 +32,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two brokers' links over real sockets; what may go wrong with links is told in {@link PeerLinksTest}. */
 class PeerLinksOverSocketsTest {
@@ -60,7 +62,7 @@ class PeerLinksOverSocketsTest {
         Broker(int nodeId, int loops) {
             scheduler = new NettyScheduler(loops, 2);
             Metrics metrics = new Metrics();
-            network = new NettyNetwork(scheduler, NetworkLimits.DEFAULT, metrics);
+            network = new NettyNetwork(scheduler, new NetworkLimits(1_000, 1_000, 600_000, 1_000, -1, -1), metrics);
             Environment environment = new Environment(new SystemClock(), scheduler, network, null, new SystemRandom());
             links = new PeerLinks(
                     new PeerIdentity(
@@ -184,9 +186,11 @@ class PeerLinksOverSocketsTest {
         assertThat(two.accepted).hasSize(6);
     }
 
-    @Test
-    void loopsBeyondTheLimitOfLanesShareTheLinksConnection() throws IOException {
-        int loops = PeerReception.MAX_LANES + 2;
+    @ParameterizedTest
+    @CsvSource({"1000, 128", "10000, 130"})
+    void loopsBeyondTheLimitOfLanesShareTheLinksConnection(int maxConnections, int lanes) throws IOException {
+        two.network.limitConnections(maxConnections, maxConnections);
+        int loops = Network.MIN_LANES + 2;
         Broker large = new Broker(3, loops);
         try {
             two.listen();
@@ -197,6 +201,9 @@ class PeerLinksOverSocketsTest {
             }
             Await.until("all frames arrive", () -> two.frames.size() == loops);
             assertThat(large.heard).containsExactly("connected 2 22");
+            Await.until(
+                    "the refused lanes close",
+                    () -> two.network.connectionUsage().served() == 1 + lanes);
         } finally {
             large.scheduler.close();
         }

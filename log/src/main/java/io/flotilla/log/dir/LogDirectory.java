@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogDirectory implements DirectoryView {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
-    /** Syncs in flight at a time; measured on small disks, more gain nothing. */
+    /** Syncs in flight at a time, until {@link #setConcurrentSyncs}. Small disks gain nothing from more. */
     private static final int CONCURRENT_SYNCS = 16;
 
     /** Files of closed segments, and of their indexes, that stay open for readers. */
@@ -288,6 +288,11 @@ public final class LogDirectory implements DirectoryView {
     /** Sets how much of the disk the redo journal may take, in bytes; 0: it is not used. Does not block. */
     public void setRedoBytes(long bytes) {
         redo.setBytes(bytes);
+    }
+
+    /** Sets how many files a flush round syncs at a time; at least 1. Does not block. */
+    public void setConcurrentSyncs(int files) {
+        flusher.setConcurrency(files);
     }
 
     /** Sets how many segment files may stay open for appends; at least 1. Does not block. */

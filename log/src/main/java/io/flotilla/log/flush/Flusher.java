@@ -47,7 +47,7 @@ public final class Flusher {
 
     private final Path directory;
     private final Executor executor;
-    private final int concurrency;
+    private volatile int concurrency;
     private final Consumer<LogFailure> onFence;
 
     private final ConcurrentLinkedQueue<FlushTarget> dirty = new ConcurrentLinkedQueue<>();
@@ -93,6 +93,11 @@ public final class Flusher {
         this.executor = executor;
         this.concurrency = concurrency;
         this.onFence = onFence;
+    }
+
+    /** Sets the most targets written at a time, from the next round on; at least 1. */
+    public void setConcurrency(int targets) {
+        concurrency = targets;
     }
 
     /** Has small writes made durable by way of the directory's redo journal from now on. */

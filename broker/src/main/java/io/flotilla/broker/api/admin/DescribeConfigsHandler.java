@@ -3,6 +3,7 @@ package io.flotilla.broker.api.admin;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.iceberg.IcebergProperties;
+import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
@@ -66,7 +67,7 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         MetadataImage image = metadata.image();
         ConfigLayers layers =
                 new ConfigLayers(image.brokerConfigs(config.nodeId()), image.clusterConfigs(), config.explicit());
-        ConfigDescriber describer = new ConfigDescriber(layers, config.derivedDefaults(), request);
+        ConfigDescriber describer = new ConfigDescriber(layers, derivedDefaults(image), request);
         List<DescribeConfigsResponse.Resource> results = new ArrayList<>();
         Set<String> topics = new HashSet<>();
         Set<String> groups = new HashSet<>();
@@ -89,6 +90,13 @@ public final class DescribeConfigsHandler implements Handler<DescribeConfigsRequ
         }
         return CompletableFuture.completedFuture(
                 DescribeConfigsResponse.builder().results(results).build());
+    }
+
+    private SortedMap<String, String> derivedDefaults(MetadataImage image) {
+        SortedMap<String, String> derived = new TreeMap<>(config.derivedDefaults());
+        int moves = BalanceProperties.defaultMoves(image.brokers().size());
+        derived.put(BalanceProperties.REBALANCE_MOVES.name(), Integer.toString(moves));
+        return derived;
     }
 
     @Override

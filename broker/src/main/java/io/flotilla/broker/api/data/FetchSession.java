@@ -45,6 +45,9 @@ final class FetchSession {
     /** A {@link SessionPartition} with its key, request, entry and watch, but without the topic's name. */
     private static final int PARTITION_BYTES = 280;
 
+    /** A session without partitions, with its collections and its entry in the cache. */
+    private static final int SESSION_BYTES = 640;
+
     private static final long COUNT_PARKED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final int id;
@@ -69,8 +72,8 @@ final class FetchSession {
     private int nextEpoch = 1;
     private volatile long lastUsedNanos;
 
-    /** The estimate for {@link #wanted}. */
-    private long heapBytes;
+    /** The estimate for this session and {@link #wanted}. */
+    private long heapBytes = SESSION_BYTES;
 
     /** What the budget holds for this session; -1 once the session has left the cache. */
     private final AtomicLong countedBytes = new AtomicLong();
@@ -245,10 +248,11 @@ final class FetchSession {
 
     /** Estimates the heap that a new session of this request takes. */
     static long heapBytes(FetchRequest request) {
-        return request.topics().stream()
-                .mapToLong(topic ->
-                        partitionBytes(topic.topic()) * topic.partitions().size())
-                .sum();
+        return SESSION_BYTES
+                + request.topics().stream()
+                        .mapToLong(topic -> partitionBytes(topic.topic())
+                                * topic.partitions().size())
+                        .sum();
     }
 
     private static long partitionBytes(String topic) {

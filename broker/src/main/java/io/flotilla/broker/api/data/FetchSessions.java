@@ -5,7 +5,8 @@ import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
- * The incremental fetch sessions of this broker (KIP-227), of which there are only so many: a new one takes the place of the
- * one that was used longest ago, if that is long enough. Thread-safe.
+ * The incremental fetch sessions of this broker (KIP-227), limited by their memory pool and by a number of slots. A new
+ * one evicts the least recently used ones, if they have been idle for long enough. Thread-safe.
  *
  * <p>A client without a session names much the same partitions each time, so its connection gets an implicit one. That only saves
  * work: the client does not know of it, and it gives way to real sessions.
@@ -29,6 +30,12 @@ public final class FetchSessions {
     private static final int INITIAL_EPOCH = 0;
     private static final int FINAL_EPOCH = -1;
     private static final long SAFE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** A client that crashes leaves its session behind. After this time, a new session evicts it even if both would fit. */
+    private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** More than one, so that abandoned sessions dwindle; few, so that no request pays for many. */
+    private static final int ABANDONED_PER_NEW_SESSION = 2;
 
     /** What a request is to be answered from. */
     sealed interface Opened {
@@ -53,7 +60,11 @@ public final class FetchSessions {
     private final int slots;
     private final MemoryPool heap;
     private final Clock clock;
-    private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
+
+    /** Least recently used first. */
+    private final Map<Integer, FetchSession> sessions =
+            Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true));
+
     private final Map<Long, FetchSession> implicitByConnection = new ConcurrentHashMap<>();
     private final AtomicInteger nextId;
 
@@ -174,21 +185,33 @@ public final class FetchSessions {
     }
 
     private boolean makeRoom(long bytes) {
+        for (int i = 0; i < ABANDONED_PER_NEW_SESSION; i++) {
+            evictOldest(ABANDONED_NANOS);
+        }
         if (!heap.hasSpareCapacity(bytes)) {
             implicitByConnection.keySet().forEach(this::removeImplicit);
         }
         while (sessions.size() >= slots || !heap.hasSpareCapacity(bytes)) {
-            FetchSession oldest = sessions.values().stream()
-                    .min(Comparator.comparingLong(FetchSession::lastUsedNanos))
-                    .orElse(null);
-            if (oldest == null || clock.nanoTime() - oldest.lastUsedNanos() <= SAFE_NANOS) {
+            if (!evictOldest(SAFE_NANOS)) {
                 if (!heap.hasSpareCapacity(bytes)) {
                     heap.refuse();
                 }
                 return false;
             }
-            remove(oldest);
         }
+        return true;
+    }
+
+    /** Returns false if the least recently used session has not been idle for longer than this. */
+    private boolean evictOldest(long idleNanos) {
+        FetchSession oldest;
+        synchronized (sessions) {
+            oldest = sessions.isEmpty() ? null : sessions.values().iterator().next();
+        }
+        if (oldest == null || clock.nanoTime() - oldest.lastUsedNanos() <= idleNanos) {
+            return false;
+        }
+        remove(oldest);
         return true;
     }
 

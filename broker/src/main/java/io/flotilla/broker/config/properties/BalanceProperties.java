@@ -6,6 +6,11 @@ import io.flotilla.wire.format.FormatGate;
 
 /** The properties that say how replicas and leaderships move between brokers. */
 public final class BalanceProperties {
+    /** Half of what a leader runs at once by default, so that few planned moves wait while the plan ages. */
+    private static final int MOVES_PER_BROKER = 5;
+
+    private static final int MAX_MOVES = 1_000;
+
     static final Section SECTION = new Section();
 
     public static final Property<Boolean> AUTO_LEADER_REBALANCE = SECTION.bool("auto.leader.rebalance.enable")
@@ -55,10 +60,11 @@ public final class BalanceProperties {
                             + " not apply to a broker in maintenance.");
 
     public static final Property<Integer> REBALANCE_MOVES = SECTION.integer("replica.rebalance.concurrent.moves")
-            .range(1, 1_000)
+            .range(1, MAX_MOVES)
             .byDefault("20")
             .changeable()
-            .doc("The balancer starts moves only while fewer partitions than this are moving in the whole cluster.");
+            .doc("The balancer starts moves only while fewer partitions than this are moving in the whole cluster."
+                    + " From five brokers on, the default is five per broker.");
 
     public static final Property<Long> REBALANCE_THROTTLED_RATE = SECTION.longInteger(
                     "replica.rebalance.throttled.rate")
@@ -99,4 +105,9 @@ public final class BalanceProperties {
             .doc("Most bytes per second that are copied when replicas move between directories of this broker.");
 
     private BalanceProperties() {}
+
+    /** The default of {@link #REBALANCE_MOVES} in a cluster of this size. */
+    public static int defaultMoves(int brokers) {
+        return Math.min(MAX_MOVES, Math.max(REBALANCE_MOVES.defaultValue(), MOVES_PER_BROKER * brokers));
+    }
 }

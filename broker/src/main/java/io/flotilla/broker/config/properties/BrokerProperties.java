@@ -118,7 +118,9 @@ public final class BrokerProperties {
             .integer("num.network.threads")
             .range(0, 256)
             .byDefault("0")
-            .doc("Event loops; each owns its share of connections and partitions. 0: one for each two processors.");
+            .doc(
+                    "Event loops; each owns its share of connections and partitions. 0: one per two processors, up to four; from 20 processors, one per four."
+                            + " More loops [batch less](../internals/performance.md#the-number-of-loops).");
 
     public static final Property<Integer> NUM_IO_THREADS = DIRECTORIES
             .integer("num.io.threads")
@@ -126,7 +128,7 @@ public final class BrokerProperties {
             .byDefault("16")
             .doc(
                     "Threads that write and sync in each log directory, and as many again for other disk work, such as compaction. Disks sync"
-                            + " several files at once, so more than Kafka's 8.");
+                            + " several files at once, so more than Kafka's 8. The default [grows with the machine](../operate/production.md#defaults-that-grow).");
 
     public static final Property<Integer> NUM_RECOVERY_THREADS = DIRECTORIES
             .integer("num.recovery.threads.per.data.dir")
@@ -253,17 +255,19 @@ public final class BrokerProperties {
     public static final Property<Integer> FETCH_SESSION_SLOTS = LIMITS.integer(
                     "max.incremental.fetch.session.cache.slots")
             .range(0, INT_MAX)
-            .byDefault("1000")
-            .doc("Incremental fetch sessions kept; a consumer without one asks for all its partitions each time.");
+            .byDefault("2147483647")
+            .doc("Incremental fetch sessions kept; a consumer without one asks for all its partitions each time."
+                    + " The memory pool `fetch_sessions` also limits them. Kafka's default is 1000.");
 
     public static final Property<Integer> MAX_CONNECTIONS = LIMITS.integer("max.connections")
             .range(1, INT_MAX)
             .byDefault("10000")
             .changeable()
-            .doc("Connections served at once; past it, up to 1024 new ones wait and further ones are closed."
-                    + " Those of other brokers are always served. Hosts that hold less than half of the limit share a headroom of a"
-                    + " tenth more, from 64 to 1000."
-                    + " Kafka's default is no limit.");
+            .doc(
+                    "Connections served at once; past it, up to 1024 new ones wait and further ones are closed."
+                            + " Those of other brokers are always served. Hosts that hold less than half of the limit share a headroom of a"
+                            + " tenth more, from 64 to 1000."
+                            + " The default [grows with the machine](../operate/production.md#defaults-that-grow); Kafka's is no limit.");
 
     public static final Property<Integer> MAX_CONNECTIONS_PER_IP = LIMITS.integer("max.connections.per.ip")
             .range(1, INT_MAX)

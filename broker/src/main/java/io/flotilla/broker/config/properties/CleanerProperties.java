@@ -28,8 +28,9 @@ public final class CleanerProperties {
 
     public static final Property<Double> IO_BYTES_PER_SECOND = SECTION.decimal("log.cleaner.io.max.bytes.per.second")
             .range(1, LONG_MAX)
-            .byDefault("67108864")
-            .doc("Most bytes that compaction reads and writes in a second, all partitions together.");
+            .byDefault("9223372036854775807")
+            .doc("Most bytes that compaction reads and writes in a second, all partitions together."
+                    + " It also [yields to producers](../internals/storage.md#sharing-the-disk) on a saturated disk.");
 
     public static final Property<Long> DEDUPE_BUFFER_BYTES = SECTION.longInteger("log.cleaner.dedupe.buffer.size")
             .range(1 << 20, LONG_MAX)

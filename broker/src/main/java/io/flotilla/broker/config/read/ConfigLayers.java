@@ -33,6 +33,12 @@ public record ConfigLayers(
         return settings.isEmpty() ? null : property.parse(settings.get(0).value());
     }
 
+    /** The value that somebody set in any layer, for a property whose default is derived. */
+    public <T> Optional<T> explicitValue(Property<T> property) {
+        return dynamicValue(property)
+                .or(() -> Optional.ofNullable(file.get(property.name())).map(property::parse));
+    }
+
     /** The value that was set at run time, if any. */
     public <T> Optional<T> dynamicValue(Property<T> property) {
         return Optional.ofNullable(broker.getOrDefault(property.name(), cluster.get(property.name())))

@@ -105,7 +105,8 @@ public final class ListenerComponent implements Component {
         parts.environment()
                 .network()
                 .limitConnections(
-                        layers.value(BrokerProperties.MAX_CONNECTIONS),
+                        layers.dynamicValue(BrokerProperties.MAX_CONNECTIONS)
+                                .orElse(parts.config().get(BrokerProperties.MAX_CONNECTIONS)),
                         layers.value(BrokerProperties.MAX_CONNECTIONS_PER_IP));
     }
 

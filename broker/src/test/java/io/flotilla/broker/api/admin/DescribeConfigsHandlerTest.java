@@ -106,6 +106,18 @@ class DescribeConfigsHandlerTest {
     }
 
     @Test
+    void limitsThatAreDerivedOrOffAreNumbers() {
+        assertThat(describe(
+                        BROKER,
+                        "0",
+                        "log.cleaner.io.max.bytes.per.second",
+                        "max.incremental.fetch.session.cache.slots",
+                        "replica.rebalance.concurrent.moves"))
+                .extracting(Config::value)
+                .containsExactly("9223372036854775807", "2147483647", "20");
+    }
+
+    @Test
     void theEmptyNameHasWhatIsSetForAllBrokers() {
         assertThat(describe(BROKER, "")).isEmpty();
         set(BROKER, "", "message.max.bytes", "5000");

@@ -375,6 +375,49 @@ class FetchSessionTest {
     }
 
     @Test
+    void theLeastRecentlyUsedSessionGivesWay() {
+        int used = newSession();
+        int idle = newSession();
+        cluster.loop.advance(120_500);
+        assertError(fetch(request(used, 1)), ErrorCode.NONE);
+
+        newSession();
+
+        assertError(fetch(request(idle, 1)), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        assertError(fetch(request(used, 2)), ErrorCode.NONE);
+    }
+
+    @Test
+    void withoutALimitOfSlotsThePoolBoundsEvenEmptySessions() {
+        MemoryPool pool = MemoryPool.standalone(Pool.FETCH_SESSIONS, 1 << 20, cluster.loop::nanoTime);
+        FetchSessions unlimited = new FetchSessions(Integer.MAX_VALUE, pool, cluster.loop, new SplittableRandom(1));
+        handler = handler(unlimited);
+
+        for (int i = 0; i < 2_000; i++) {
+            fetch(request(0, 0));
+        }
+
+        assertThat(unlimited.size()).isBetween(1_001, 1_500);
+    }
+
+    @Test
+    void abandonedSessionsEndAlthoughTheyFit() {
+        FetchSessions unlimited = new FetchSessions(Integer.MAX_VALUE, heap, cluster.loop, new SplittableRandom(1));
+        handler = handler(unlimited);
+        newSession();
+        newSession();
+        cluster.loop.advance(300_500);
+        int slow = newSession();
+        assertThat(unlimited.size()).isEqualTo(3);
+
+        cluster.loop.advance(300_500);
+        newSession();
+
+        assertThat(unlimited.size()).isEqualTo(2);
+        assertError(fetch(request(slow, 1)), ErrorCode.NONE);
+    }
+
+    @Test
     void anImplicitSessionEndsWithItsConnectionAndGivesWayToARealOne() {
         fetch(request(0, -1, two(0, 0, 1)));
         assertThat(heap.usedBytes()).isPositive();
