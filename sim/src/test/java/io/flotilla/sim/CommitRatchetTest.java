@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.sim.world.HeapAllocator;
@@ -19,13 +20,13 @@ import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Bounds what three brokers spend on a small write, when requests arrive at random for many mostly idle partitions. Lower a bound when
+ * Bounds what a cluster spends on a small write, when requests arrive at random for many mostly idle partitions. Lower a bound when
  * you make something cheaper.
  */
 @Tag("ci")
@@ -54,6 +55,7 @@ class CommitRatchetTest {
     private final CalmCluster cluster = new CalmCluster(
             Map.of("offsets.topic.num.partitions", String.valueOf(GROUPS), "log.scrub.interval.ms", "0"));
     private final Random random = new Random(1);
+    private int brokers;
     private long messages;
     private long frames;
     private long wakeUps;
@@ -62,10 +64,11 @@ class CommitRatchetTest {
     /** Averages per request. Each of Raft's frames costs a socket write, and each flush round a sync. */
     private record Cost(double messages, double frames, double rounds, double wakeUps, double latencyMs) {}
 
-    @BeforeEach
-    void start() {
-        cluster.start(3);
-        for (int broker = 1; broker <= 3; broker++) {
+    private void start(int size, int loops) {
+        brokers = size;
+        cluster.useLoops(loops);
+        cluster.start(size);
+        for (int broker = 1; broker <= size; broker++) {
             createTopicLedBy(broker);
             count(cluster.broker(broker).process());
         }
@@ -75,11 +78,22 @@ class CommitRatchetTest {
     @ParameterizedTest(name = "{0} requests/s for {1} partitions each")
     @CsvSource({"2000, 1, 4.5, 2.15, 1.8, 4.1", "400, 1, 4.9, 2.45, 2.05, 5.1", "400, 4, 17.5, 2.55, 2.1, 5.3"})
     void aProduce(int rate, int partitions, double messages, double frames, double rounds, double wakeUps) {
+        start(3, 1);
         assertAtMost(new Cost(messages, frames, rounds, wakeUps, LATENCY_MS), measure(rate, () -> produce(partitions)));
+    }
+
+    /** Each loop sends its own frames. The sizing model uses the counts for four loops. */
+    @ParameterizedTest(name = "{0} brokers of {1} loops, {2} partitions each")
+    @CsvSource({"3, 4, 2, 8.3, 4.3, 2.4, 9.7", "9, 4, 2, 7.9, 5.8, 2.75, 11.3", "9, 16, 16, 40, 37, 8, 68"})
+    void aProduceWithManyLoops(
+            int size, int loops, int partitions, double messages, double frames, double rounds, double wakeUps) {
+        start(size, loops);
+        assertAtMost(new Cost(messages, frames, rounds, wakeUps, 1.1), measure(400 * size, () -> produce(partitions)));
     }
 
     @Test
     void anOffsetCommit() {
+        start(3, 1);
         int[] coordinators = IntStream.range(0, GROUPS).map(this::coordinatorOf).toArray();
         cluster.run(1_000);
         Cost cost = measure(400, () -> {
@@ -134,30 +148,36 @@ class CommitRatchetTest {
                 GroupHost.forEachMessage(frame, (group, message, payload) -> messages++);
             }
         });
-        long[] lastTurn = {0};
+        Map<EventLoop, Long> lastTurns = new HashMap<>();
         process.observe(() -> {
             if (process.lastLoop() != null) {
-                wakeUps += cluster.world.now() - lastTurn[0] > SLEEP_NANOS ? 1 : 0;
-                lastTurn[0] = cluster.world.now();
+                Long last = lastTurns.put(process.lastLoop(), cluster.world.now());
+                wakeUps += last == null || cluster.world.now() - last > SLEEP_NANOS ? 1 : 0;
             }
         });
     }
 
     private long rounds() {
-        return IntStream.rangeClosed(1, 3)
+        return IntStream.rangeClosed(1, brokers)
                 .mapToObj(id -> cluster.broker(id).broker().replicas().metadata())
                 .mapToLong(replica -> replica.directory().flushRounds())
                 .sum();
     }
 
+    /** Spreads a leader's followers over all other brokers. */
+    private List<Integer> replicas(int leader, int partition) {
+        int first = leader + partition % (brokers - 2);
+        return List.of(leader, first % brokers + 1, (first + 1) % brokers + 1);
+    }
+
     private void createTopicLedBy(int broker) {
-        List<Integer> replicas = List.of(broker, broker % 3 + 1, (broker + 1) % 3 + 1);
         var topic = CreateTopicsRequest.Topic.builder()
                 .name("t" + broker)
                 .numPartitions(-1)
                 .replicationFactor((short) -1)
                 .assignments(IntStream.range(0, PARTITIONS_PER_BROKER)
-                        .mapToObj(partition -> new CreateTopicsRequest.Assignment(partition, replicas))
+                        .mapToObj(
+                                partition -> new CreateTopicsRequest.Assignment(partition, replicas(broker, partition)))
                         .toList())
                 .build();
         var create = CreateTopicsRequest.builder()
@@ -171,7 +191,7 @@ class CommitRatchetTest {
     }
 
     private CompletableFuture<Boolean> produce(int partitions) {
-        int broker = 1 + random.nextInt(3);
+        int broker = 1 + random.nextInt(brokers);
         List<Integer> all = new ArrayList<>(
                 IntStream.range(0, PARTITIONS_PER_BROKER).boxed().toList());
         Collections.shuffle(all, random);

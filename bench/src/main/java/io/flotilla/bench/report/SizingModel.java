@@ -6,10 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Scales Flotilla's figures linearly to larger brokers and clusters. */
+/** Scales Flotilla's figures to larger brokers and clusters. */
 @NullMarked
 final class SizingModel {
     private static final double USED = 0.6;
@@ -19,8 +18,12 @@ final class SizingModel {
     private static final int REPLICAS = 3;
     private static final int CONSUMER_GROUPS = 2;
     private static final int REPLICAS_PER_BROKER = 100_000;
-    private static final int MAX_PARTITIONS = 1_000_000;
-    private static final int HEARTBEATS_PER_PEER_AND_SECOND = 5;
+
+    /** The benchmark's brokers have one event loop. */
+    private static final Cluster MEASURED = new Cluster(3, 2.1, 4.1);
+
+    /** With the four event loops of {@link #CORES} cores. */
+    private static final List<Cluster> MODELLED = List.of(new Cluster(3, 4.0, 9.2), new Cluster(9, 5.4, 10.7));
 
     private final Comparison comparison;
     private final List<String> missing = new ArrayList<>();
@@ -31,6 +34,14 @@ final class SizingModel {
 
     static String markdown(Comparison comparison) {
         return new SizingModel(comparison).markdown();
+    }
+
+    /** The peer frames and wake-ups of a produce to two partitions, as {@code CommitRatchetTest} counts them. */
+    private record Cluster(int brokers, double frames, double wakeUps) {
+        /** Assumes the worst for small batches: that all their CPU follows these counts. */
+        double cpuFactor() {
+            return (frames + wakeUps) / (MEASURED.frames + MEASURED.wakeUps);
+        }
     }
 
     /** What one kind of batch costs, and so the MB/s from producers that each of a broker's resources allows. */
@@ -45,8 +56,8 @@ final class SizingModel {
             return 1_000 * USED * CORES / cpuSecondsPerGb;
         }
 
-        double limit() {
-            return Math.min(cpu(), Math.min(disk(), NETWORK));
+        double limit(double cpuFactor) {
+            return Math.min(cpu() / cpuFactor, Math.min(disk(), NETWORK));
         }
 
         List<String> row(String label) {
@@ -63,28 +74,23 @@ final class SizingModel {
             return "The last run lacks " + String.join(", ", missing) + ", so it gives no model.";
         }
         Rows broker = new Rows(
-                List.of("", "Disk bytes per byte", "Disk", "Network", "CPU"),
+                List.of("", "Disk bytes per byte", "Disk", "Network", "CPU, batching like one loop"),
                 List.of(small.row("Default batches"), large.row("Large batches")));
-        List<List<String>> clusters = Stream.of(3, 30, 100)
-                .map(brokers -> List.of(
-                        brokers.toString(),
-                        rate(brokers * small.limit()),
-                        rate(brokers * large.limit()),
-                        Numbers.text(Math.min(MAX_PARTITIONS, brokers * REPLICAS_PER_BROKER / REPLICAS)),
-                        Integer.toString((brokers - 1) * HEARTBEATS_PER_PEER_AND_SECOND)))
+        List<List<String>> clusters = MODELLED.stream()
+                .map(cluster -> List.of(
+                        Integer.toString(cluster.brokers()),
+                        String.format(Locale.ROOT, "%.1f", cluster.cpuFactor()),
+                        rate(cluster.brokers() * small.limit(cluster.cpuFactor())),
+                        rate(cluster.brokers() * large.limit(1))))
                 .toList();
-        List<String> headings = List.of(
-                "Brokers",
-                "Default batches",
-                "Large batches",
-                "Partitions, at 100,000 replicas each, up to `cluster.max.partitions`",
-                "Heartbeats/s per broker");
+        List<String> headings = List.of("Brokers", "Factor", "Default batches", "Large batches");
         return """
                 Take two consumer groups, and brokers with 8 cores, 8 GB of heap, a 500 MB/s disk and 10 Gbit/s, each used to 60 %%. \
                 Each resource then allows producers this much per broker:
 
                 %s
-                The scarcest one limits the cluster:
+                The scarcest one limits the cluster. Four event loops multiply a produce's frames and wake-ups by a factor. \
+                To be safe, the model applies it to all CPU of default batches:
 
                 %s
                 100,000 idle replicas take %s GB of heap.

@@ -190,7 +190,10 @@ class ComparisonReportTest {
                 .content()
                 .contains("| Default batches | 1.61 | 62 MB/s | 188 MB/s | 50 MB/s |")
                 .contains("| Large batches | 1.25 | 80 MB/s | 188 MB/s | 400 MB/s |")
-                .contains("| 30 | 1.5 GB/s | 2.4 GB/s | 1,000,000 | 145 |", "take 1.02 GB of heap");
+                .contains(
+                        "| 3 | 2.1 | 70 MB/s | 240 MB/s |",
+                        "| 9 | 2.6 | 173 MB/s | 720 MB/s |",
+                        "take 1.02 GB of heap");
     }
 
     @Test
