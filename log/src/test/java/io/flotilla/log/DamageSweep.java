@@ -12,8 +12,8 @@ import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RepairResult;
+import io.flotilla.log.redo.LapContent;
 import io.flotilla.log.redo.RedoJournal;
-import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.wire.record.BatchCursor;
 import io.netty.buffer.ByteBuf;
@@ -229,12 +229,12 @@ final class DamageSweep implements AutoCloseable {
     }
 
     private static boolean lacksOnlyLastFrame(byte[] before, byte[] after) {
-        RedoLap whole = RedoLap.read(before, LogFixture.IDENTITY.directoryId());
-        List<RedoLap.Entry> left =
-                RedoLap.read(after, LogFixture.IDENTITY.directoryId()).entries();
-        return left.equals(whole.entries().stream()
-                .filter(entry -> entry.frame() < whole.frames() - 1)
-                .toList());
+        LapContent whole = new LapContent(before, LogFixture.IDENTITY.directoryId());
+        return new LapContent(after, LogFixture.IDENTITY.directoryId())
+                .entries()
+                .equals(whole.entries().stream()
+                        .filter(entry -> entry.frame() < whole.lap().frames() - 1)
+                        .toList());
     }
 
     private static boolean isZeroFrom(byte[] bytes, int from) {

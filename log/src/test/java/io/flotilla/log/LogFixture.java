@@ -34,6 +34,9 @@ public final class LogFixture {
     /** Small segments and a dense index, so that little data exercises all. */
     public static final LogConfig SMALL = new LogConfig(1024, 1000, 100, 0, false, 60_000, 100, 300);
 
+    /** As {@link #redoBytes}, leaves the journal's size to the load. */
+    static final long BY_LOAD = -1;
+
     public final MemoryFileSystem disk;
     /** The disk as the log sees it. */
     public FileSystem files;
@@ -110,7 +113,9 @@ public final class LogFixture {
                 UnpooledByteBufAllocator.DEFAULT,
                 () -> nanos,
                 rules);
-        directory.setRedoBytes(redoBytes);
+        if (redoBytes != BY_LOAD) {
+            directory.setRedoBytes(redoBytes);
+        }
         directory.setRecheckMs(recheckMs);
         return checksInFull
                 ? directory.logs().openChecked(ID, new byte[] {42}, config, now)

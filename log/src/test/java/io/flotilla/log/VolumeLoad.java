@@ -12,14 +12,17 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.log.model.LogListener;
 import io.flotilla.log.model.Losses;
 import io.flotilla.log.redo.RedoJournal;
+import io.flotilla.wire.format.FormatGate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.IntUnaryOperator;
@@ -28,19 +31,29 @@ import java.util.function.IntUnaryOperator;
 final class VolumeLoad implements AutoCloseable {
     private static final long SECOND = 1_000_000_000;
     private static final long MS = 1_000_000;
+    private static final int BATCHES_PER_REQUEST = 50;
 
     /** @param share the part of the volume's bandwidth that the producers got */
     record Counts(double share, double bytesPerByte, double syncsPerBatch, long longestRoundMs) {}
+
+    /** @param p99Ms of the time from an append's arrival until it is durable */
+    record Waits(double p99Ms, double syncsPerMb) {}
 
     /** Turns the journal limit that the directory chose into the one that it uses. */
     IntUnaryOperator journalLimit = chosen -> chosen;
 
     private final LogFixture fixture = new LogFixture();
     private final List<PartitionLog> logs = new ArrayList<>();
+    private final List<TimedFile> journalFiles = new ArrayList<>();
     private final Random random = new Random(1);
 
     /** When each of the round's busy threads ends its sync. */
     private final PriorityQueue<Long> threads = new PriorityQueue<>();
+
+    /** Per log, when the appends of {@link #offer} arrived that are not yet durable. */
+    private final List<Queue<Long>> arrivals = new ArrayList<>();
+
+    private final List<Long> waits = new ArrayList<>();
 
     private Volume volume;
     private Runnable producers = () -> {};
@@ -54,14 +67,21 @@ final class VolumeLoad implements AutoCloseable {
     private long longestRound;
 
     VolumeLoad(int partitions) throws IOException {
-        fixture.redoBytes = RedoJournal.DEFAULT_BYTES;
+        this(partitions, LogFixture.BY_LOAD, FormatGate.GROWING_REDO_JOURNAL.since());
+    }
+
+    VolumeLoad(int partitions, long redoBytes, int formatVersion) throws IOException {
+        fixture.redoBytes = redoBytes;
         fixture.files = new WrappedFileSystem(fixture.disk) {
             @Override
             public FileHandle open(Path file, Access access) throws IOException {
                 FileHandle handle = files.open(file, access);
-                boolean timed = file.toString().endsWith(".log")
-                        || RedoJournal.isFile(file.getFileName().toString());
-                return timed ? new TimedFile(handle) : handle;
+                if (RedoJournal.isFile(file.getFileName().toString())) {
+                    TimedFile journal = new TimedFile(handle);
+                    journalFiles.add(journal);
+                    return journal;
+                }
+                return file.toString().endsWith(".log") ? new TimedFile(handle) : handle;
             }
         };
         fixture.rules = new LogRules() {
@@ -72,19 +92,36 @@ final class VolumeLoad implements AutoCloseable {
             }
         };
         fixture.open();
+        fixture.directory.raiseFormat(formatVersion);
+        leaveSpare(Long.MAX_VALUE);
         for (int partition = 0; partition < partitions; partition++) {
             logs.add(open(new LogId("load", new UUID(1, 1), partition)));
         }
         fixture.tasks.runAll();
     }
 
+    /** Raises the disk's reserve until at most so many bytes are free above it. */
+    void leaveSpare(long bytes) throws IOException {
+        fixture.directory.upkeep(Math.max(0, fixture.directory.freeSpace() - bytes));
+    }
+
+    /** The size of both journal files. */
+    long journalBytes() {
+        return journalFiles.stream().mapToLong(file -> file.length).sum();
+    }
+
     private PartitionLog open(LogId id) throws IOException {
+        Queue<Long> arrived = new ArrayDeque<>();
+        arrivals.add(arrived);
         OpenResult opened = fixture.directory.logs().open(id, new byte[] {1}, LogConfig.DEFAULT, 0, Losses.REFUSED);
         PartitionLog log = ((OpenResult.Opened) opened).log();
         log.start(fixture.tasks.loop, new LogListener() {
             @Override
             public void durable(long lastIndex, int term) {
                 acknowledged += lastIndex - log.committedIndex();
+                for (long index = log.committedIndex(); index < lastIndex && !arrived.isEmpty(); index++) {
+                    waits.add(fixture.nanos - arrived.remove());
+                }
                 log.committed(lastIndex);
             }
 
@@ -135,6 +172,36 @@ final class VolumeLoad implements AutoCloseable {
                 longestRound / MS);
     }
 
+    /** Appends {@code totalBytes} to the logs in turn, in requests that arrive at a fixed rate however slow the volume is. */
+    Waits offer(Volume on, int batchBytes, long bytesPerSecond, long totalBytes) {
+        volume = on;
+        syncs = 0;
+        waits.clear();
+        ByteBuf built = Batches.zeros(batchBytes);
+        ByteBuf batch = Unpooled.unreleasableBuffer(built);
+        long interval = BATCHES_PER_REQUEST * SECOND * batch.readableBytes() / bytesPerSecond;
+        long end = sent + totalBytes / batch.readableBytes();
+        long[] due = {fixture.nanos};
+        producers = () -> {
+            for (; sent < end && due[0] <= fixture.nanos; due[0] += interval) {
+                for (int i = 0; i < BATCHES_PER_REQUEST && sent < end; i++) {
+                    int partition = (int) (sent++ % logs.size());
+                    arrivals.get(partition).add(due[0]);
+                    logs.get(partition).append(batch, 1, 0);
+                }
+            }
+        };
+        while (sent < end) {
+            fixture.nanos = Math.max(fixture.nanos, due[0]);
+            producers.run();
+            fixture.tasks.runAll();
+        }
+        built.release();
+        assertThat(acknowledged).isEqualTo(end);
+        waits.sort(null);
+        return new Waits((double) waits.get(waits.size() * 99 / 100) / MS, syncs * 1e6 / totalBytes);
+    }
+
     /** Returns when an I/O ends. Times vary by a fifth. */
     private long transfer(long start, long bytes) {
         long forBytes = vary(bytes * SECOND / volume.bytesPerSecond());
@@ -158,6 +225,7 @@ final class VolumeLoad implements AutoCloseable {
     private final class TimedFile extends WrappedFileHandle {
         private long unsyncedBytes;
         private long syncedAt;
+        private long length;
 
         TimedFile(FileHandle handle) {
             super(handle);
@@ -165,9 +233,17 @@ final class VolumeLoad implements AutoCloseable {
 
         @Override
         public void write(ByteBuffer[] sources, int count, long position) {
+            long bytes = 0;
             for (int i = 0; i < count; i++) {
-                unsyncedBytes += sources[i].remaining();
+                bytes += sources[i].remaining();
             }
+            unsyncedBytes += bytes;
+            length = Math.max(length, position + bytes);
+        }
+
+        @Override
+        public void truncate(long size) {
+            length = Math.min(length, size);
         }
 
         @Override

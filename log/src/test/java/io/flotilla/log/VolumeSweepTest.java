@@ -3,6 +3,7 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.VolumeLoad.Counts;
+import io.flotilla.log.VolumeLoad.Waits;
 import io.flotilla.log.redo.RedoJournal;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,10 +20,15 @@ class VolumeSweepTest {
     private static final long LAP_BYTES = RedoJournal.DEFAULT_BYTES / 2;
 
     record Point(int partitions, int batchBytes, long inFlightBytes, Volume volume) {
+        /** The size to which laps grow. */
+        long lapBytes() {
+            return Math.max(LAP_BYTES, Math.min(partitions * (32L << 10), RedoJournal.MAX_BYTES / 2));
+        }
+
         /** Writes so many laps twice, because the first ones grow the journal and leave their second writes for later. */
         Counts measure(VolumeLoad load, int laps) {
-            load.run(volume, batchBytes, inFlightBytes, laps * LAP_BYTES);
-            return load.run(volume, batchBytes, inFlightBytes, laps * LAP_BYTES);
+            load.run(volume, batchBytes, inFlightBytes, laps * lapBytes());
+            return load.run(volume, batchBytes, inFlightBytes, laps * lapBytes());
         }
 
         /** A known weakness: with about the largest journal limit per log, rounds mix both ways, which can be slower than either. */
@@ -34,7 +40,7 @@ class VolumeSweepTest {
         double shareInTheory() {
             double once = volume.secondsPerByte(Math.max(batchBytes, (double) inFlightBytes / partitions));
             double twice = volume.secondsPerByte((double) inFlightBytes)
-                    + volume.secondsPerByte((double) LAP_BYTES / partitions);
+                    + volume.secondsPerByte((double) lapBytes() / partitions);
             return 1 / (Math.min(once, twice) + volume.syncMs() / 1e3 / inFlightBytes) / volume.bytesPerSecond();
         }
     }
@@ -74,6 +80,29 @@ class VolumeSweepTest {
         }
     }
 
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        // MB/s, IOPS, offered MB/s
+        "125,  3000,  30",
+        "500, 12000, 120"
+    })
+    void thousandsOfBusyLogsWaitLittleLongerThanHundreds(int mbPerSecond, int iops, int offered) throws IOException {
+        Volume volume = new Volume(mbPerSecond * MB, iops, 1, 0);
+        Waits hundreds = steadyWaits(600, volume, offered * MB);
+        Waits thousands = steadyWaits(4_000, volume, offered * MB);
+        System.out.printf("600 logs: %s, 4,000 logs: %s at %s%n", hundreds, thousands, volume);
+        assertThat(thousands.p99Ms()).isLessThan(3 * hundreds.p99Ms());
+        assertThat(thousands.syncsPerMb()).isLessThan(48);
+    }
+
+    private static Waits steadyWaits(int partitions, Volume volume, long bytesPerSecond) throws IOException {
+        try (VolumeLoad load = new VolumeLoad(partitions)) {
+            load.offer(volume, 4_000, bytesPerSecond, 300 * MB);
+            return load.offer(volume, 4_000, bytesPerSecond, 220 * MB);
+        }
+    }
+
     static List<Point> grid() {
         List<Volume> volumes = new ArrayList<>();
         for (int iops : new int[] {500, 3_000, 16_000}) {
@@ -88,6 +117,11 @@ class VolumeSweepTest {
                 for (long inFlightBytes : new long[] {MB, 8 * MB}) {
                     volumes.forEach(volume -> points.add(new Point(partitions, batchBytes, inFlightBytes, volume)));
                 }
+            }
+        }
+        for (Volume volume : List.of(new Volume(125 * MB, 3_000, 1, 0), new Volume(500 * MB, 12_000, 1, 0))) {
+            for (int batchBytes : new int[] {2_000, 8_000, 24_000, 100_000}) {
+                points.add(new Point(4_000, batchBytes, 8 * MB, volume));
             }
         }
         return points;

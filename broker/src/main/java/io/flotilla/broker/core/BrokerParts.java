@@ -132,8 +132,10 @@ public final class BrokerParts {
         try {
             directories.opened().forEach(directory -> {
                 directory.setRecheckMs(config.get(StorageProperties.RECHECK_INTERVAL_MS));
-                directory.setRedoBytes(config.get(StorageProperties.REDO_BYTES));
                 directory.setConcurrentSyncs(config.get(BrokerProperties.NUM_IO_THREADS));
+                if (config.explicit(StorageProperties.REDO_BYTES) != null) {
+                    directory.setRedoBytes(config.get(StorageProperties.REDO_BYTES));
+                }
                 directory.setMaxOpenSegments(maxOpenSegments(config, directory));
             });
             return new BrokerParts(config, environment, clock, metrics, rules, directories);

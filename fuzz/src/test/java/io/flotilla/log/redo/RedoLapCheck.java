@@ -41,11 +41,11 @@ public final class RedoLapCheck {
                 file[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             }
         }
-        RedoLap lap = RedoLap.read(file, ID);
-        for (RedoLap.Entry entry : lap.entries()) {
-            Fuzz.check(
-                    lap.bytes(entry).equals(ByteBuffer.wrap(input)), "the journal yields bytes that were not written");
-        }
+        RedoLap.read(
+                file,
+                ID,
+                (entry, bytes) -> Fuzz.check(
+                        bytes.equals(ByteBuffer.wrap(input)), "the journal yields bytes that were not written"));
     }
 
     private static byte[] journal(byte[] data) {

@@ -11,6 +11,7 @@ import io.flotilla.log.model.LogId;
 import io.flotilla.log.recovery.RedoReplay;
 import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
+import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,14 +27,20 @@ import org.slf4j.LoggerFactory;
 final class DirectoryRedo {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryRedo.class);
 
+    /** A journal grows to at most one part in so many of the free space above the disk's reserve. */
+    private static final int FREE_SPACE_SHARE = 4;
+
     private final FileSystem files;
     private final Path path;
     private final Flusher flusher;
     private final Executor syncing;
+    private final LongSupplier nanoTime;
     private volatile long bytes = RedoJournal.DEFAULT_BYTES;
+    private volatile boolean isFixed;
     private long newestLap = RedoLap.NONE;
 
-    DirectoryRedo(FileSystem files, Path path, Flusher flusher, Executor syncing) {
+    DirectoryRedo(FileSystem files, Path path, Flusher flusher, Executor syncing, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.files = files;
         this.path = path;
         this.flusher = flusher;
@@ -75,14 +83,14 @@ final class DirectoryRedo {
 
     /** Begins the journal anew: nothing that was replayed will be again. */
     void begin(UUID id) throws IOException {
-        RedoJournal journal = new RedoJournal(files, path, id, newestLap);
+        RedoJournal journal = new RedoJournal(files, path, id, newestLap, nanoTime);
         try {
             journal.createMissingFiles();
         } catch (IOException e) {
             journal.close();
             throw e;
         }
-        journal.setBytes(bytes);
+        journal.setBytes(bytes, bytes);
         flusher.use(journal);
     }
 
@@ -117,18 +125,27 @@ final class DirectoryRedo {
         }
     }
 
-    /** Sets how much of the disk the journal may take, in bytes; 0: it is not used. */
+    /** Fixes how much of the disk the journal may take, in bytes; 0: it is not used. */
     void setBytes(long most) {
+        isFixed = true;
         bytes = most;
         if (flusher.redo() != null) {
-            flusher.redo().setBytes(most);
+            flusher.redo().setBytes(most, most);
         }
     }
 
-    /** Makes logs sync their own segments for now, so that the journal does not grow into the disk's reserve. */
-    void setPaused(boolean paused) {
+    /**
+     * Bounds the journal by the disk's free space.
+     *
+     * @param isLow makes logs sync their own segments for now, so that the journal does not grow into the disk's reserve
+     * @param spareBytes the free space above that reserve
+     * @param formatVersion the one that the directory has recorded
+     */
+    void fit(boolean isLow, long spareBytes, int formatVersion) {
         if (flusher.redo() != null) {
-            flusher.redo().setBytes(paused ? 0 : bytes);
+            long min = isLow ? 0 : bytes;
+            boolean grows = !isLow && !isFixed && FormatGate.GROWING_REDO_JOURNAL.isOpenAt(formatVersion);
+            flusher.redo().setBytes(min, grows ? Math.max(min, spareBytes / FREE_SPACE_SHARE) : min);
         }
     }
 

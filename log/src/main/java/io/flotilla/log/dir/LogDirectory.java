@@ -95,7 +95,7 @@ public final class LogDirectory implements DirectoryView {
         this.notes = new DirectoryNotes(this.files, path);
         this.flusher = new Flusher(path, syncing, CONCURRENT_SYNCS, nanoTime, rules, this::fenced);
         this.background = new BackgroundPace(nanoTime);
-        this.redo = new DirectoryRedo(this.files, path, flusher, syncing);
+        this.redo = new DirectoryRedo(this.files, path, flusher, syncing, nanoTime);
         this.removals = new PacedRemovals(this.files, blocking);
         this.open = new OpenLogs(
                 this.files, flusher, blocking, nanoTime, allocator, rules, removals, identity::formatVersion);
@@ -285,7 +285,7 @@ public final class LogDirectory implements DirectoryView {
         return open.cache();
     }
 
-    /** Sets how much of the disk the redo journal may take, in bytes; 0: it is not used. Does not block. */
+    /** Fixes the size of the redo journal, in bytes, which otherwise follows the load; 0: it is not used. Does not block. */
     public void setRedoBytes(long bytes) {
         redo.setBytes(bytes);
     }
@@ -328,7 +328,7 @@ public final class LogDirectory implements DirectoryView {
             begin(identity.get());
             LOG.info("Log directory {} has free space again: opening its replicas", path);
         }
-        redo.setPaused(space.isLow());
+        redo.fit(space.isLow(), space.free() - minFreeBytes, identity.formatVersion());
         stop.noteRecovered();
         removals.tick();
         strays.refresh();

@@ -59,7 +59,8 @@ final class SharedFlush {
             return false;
         }
         // Each lap costs the log a sync anyway, so the rarer its appends, the less the journal saves.
-        double savedSyncs = 1 - (double) gapBytes / Math.max(1, redo.lapBytes());
+        long busyLogs = gapBytes / Math.max(1, newBytes);
+        double savedSyncs = 1 - (double) gapBytes / Math.max(1, redo.lapBytesFor(busyLogs));
         boolean pays = newBytes <= Math.max(Math.min(limit, SyncCost.MIN_BYTES), limit * savedSyncs);
         boolean stays = !isExitRound && newBytes <= Math.min(FlushTarget.SYNC_COST_BYTES, journaledBytes / STAY_FACTOR);
         long maxDeferredBytes =

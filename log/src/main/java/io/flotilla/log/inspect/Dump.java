@@ -391,7 +391,7 @@ public final class Dump {
         if (lap.lap() != RedoLap.NONE || lap.isBlank()) {
             out.accept(new Fact("redo-lap").with("lap", lap.lap()).with("frames", lap.frames()));
         }
-        for (RedoLap.Entry entry : lap.entries()) {
+        RedoLap.read(files, file, owner.get().directoryId(), (entry, bytes) -> {
             Fact fact = new Fact(entry.length() == 0 ? "redo-barrier" : "redo-append")
                     .with("frame", entry.frame())
                     .with("topicId", Ids.format(entry.group().topicId()))
@@ -402,7 +402,7 @@ public final class Dump {
                             : fact.with("segment", entry.baseOffset())
                                     .with("position", entry.position())
                                     .with("bytes", entry.length()));
-        }
+        });
         if (lap.isDamaged() || lap.isAmbiguous()) {
             problem(lap.wholeBytes(), RedoLap.DAMAGE);
         }

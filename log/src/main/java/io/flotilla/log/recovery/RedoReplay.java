@@ -11,16 +11,19 @@ import io.flotilla.log.redo.RedoJournal;
 import io.flotilla.log.redo.RedoLap;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.format.FormatGate;
+import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * Writes what the redo journal holds to the segments again, before any log is opened, and syncs them: afterwards the journal is no longer
@@ -28,14 +31,19 @@ import java.util.concurrent.Executor;
  * failed sync the cache cannot be believed.
  *
  * <p>Only the newest segment of a log can need it, for an older one was synced before that was begun. Doing it twice does
- * no harm. Blocking; not thread-safe.
+ * no harm. It reads the journal once to judge it and once to copy it, so its heap use does not depend on the journal's size.
+ * Blocking; not thread-safe.
  */
 public final class RedoReplay {
     private static final long NO_SEGMENT = -1;
 
+    /** A replay opens at most one in so many of the process's descriptors, and reads the journal again for further logs. */
+    private static final int DESCRIPTOR_SHARE = 4;
+
+    private final FileSystem journalFiles;
     private final FileSystem files;
     private final Map<GroupId, Path> logs;
-    private final List<RedoLap> laps = new ArrayList<>();
+    private final List<Lap> laps = new ArrayList<>();
     private final long newestLap;
     private final boolean damaged;
     private final boolean ambiguous;
@@ -61,22 +69,35 @@ public final class RedoReplay {
             Set<GroupId> incomplete,
             Set<GroupId> lackingSegment) {}
 
-    private RedoReplay(FileSystem files, Map<GroupId, Path> logs, RedoLap first, RedoLap second, boolean isRequired) {
-        this.files = files;
+    /** One of the journal's files. */
+    private record Lap(Path file, RedoLap frames, JournaledAppends appends) {
+        static Lap read(FileSystem files, Path file, UUID directory, Set<GroupId> present) throws IOException {
+            JournaledAppends appends = new JournaledAppends(present);
+            return new Lap(file, RedoLap.read(files, file, directory, appends), appends);
+        }
+    }
+
+    private RedoReplay(FileSystem files, Map<GroupId, Path> logs, Lap first, Lap second, boolean isRequired) {
+        this.journalFiles = files;
+        // The last sector of a segment may be bad, which concerns its log alone.
+        this.files = new PatchedFiles(files);
         this.logs = logs;
-        RedoLap newer = first.lap() > second.lap() ? first : second;
-        RedoLap older = newer == first ? second : first;
+        Lap newerFile = first.frames().lap() > second.frames().lap() ? first : second;
+        Lap olderFile = newerFile == first ? second : first;
+        RedoLap newer = newerFile.frames();
+        RedoLap older = olderFile.frames();
         newestLap = newer.lap();
         // What was appended before the lap before is in the segments.
         boolean olderCounts = older.lap() == newestLap - 1;
-        lacksEnd = isRequired && (first.isBlank() || second.isBlank() || newer.isTruncated());
+        lacksEnd = isRequired && (older.isBlank() || newer.isBlank() || newer.isTruncated());
         ambiguous = newer.isAmbiguous();
         damaged = lacksEnd || newer.isDamaged() || newer.hasLost(older) || olderCounts && older.isDamaged();
         // What cannot be read may say that something in the older one does not count any more.
         if (olderCounts && !newer.isDamaged() && !newer.hasLost(older)) {
-            laps.add(older);
+            olderFile.appends().voidBy(newerFile.appends());
+            laps.add(olderFile);
         }
-        laps.add(newer);
+        laps.add(newerFile);
     }
 
     /**
@@ -89,11 +110,10 @@ public final class RedoReplay {
     public static RedoReplay read(FileSystem files, Path path, MetaProperties owner, Map<GroupId, Path> logs)
             throws IOException {
         return new RedoReplay(
-                // The last sector of a segment may be bad, which concerns its log alone.
-                new PatchedFiles(files),
+                files,
                 logs,
-                RedoLap.read(files, RedoJournal.file(path, 0), owner.directoryId()),
-                RedoLap.read(files, RedoJournal.file(path, 1), owner.directoryId()),
+                Lap.read(files, RedoJournal.file(path, 0), owner.directoryId(), logs.keySet()),
+                Lap.read(files, RedoJournal.file(path, 1), owner.directoryId(), logs.keySet()),
                 FormatGate.REQUIRED_REDO_JOURNAL.isOpenAt(owner.formatVersion()));
     }
 
@@ -102,14 +122,15 @@ public final class RedoReplay {
      * have gone on, as when a disk failed, or was taken away, and is mounted again.
      */
     public boolean showsLossOfCache() throws IOException {
-        for (Map.Entry<GroupId, List<Piece>> written : pieces().entrySet()) {
-            Path directory = logs.get(written.getKey());
-            long newest = directory == null ? NO_SEGMENT : newestSegment(directory);
+        for (GroupId group : journaledGroups()) {
+            Path directory = logs.get(group);
+            long newest = newestSegment(directory);
             if (newest != NO_SEGMENT) {
                 try (FileHandle handle = files.open(SegmentFiles.log(directory, newest), FileSystem.Access.READ)) {
                     long size = handle.size();
-                    if (written.getValue().stream()
-                            .anyMatch(piece -> piece.baseOffset() == newest && piece.end() > size)) {
+                    if (rangeOf(group, newest)
+                            .filter(range -> range.end() > size)
+                            .isPresent()) {
                         return true;
                     }
                 }
@@ -119,72 +140,118 @@ public final class RedoReplay {
     }
 
     /**
-     * Writes to the segments, several at a time.
+     * Writes to the segments, and syncs several at a time.
      *
      * @throws io.flotilla.log.fs.ShortageException when there is no room for it, or no file can be opened: it may be done again
      * @throws IOException when the disk failed: what is durable is unknown
      */
     public Result run(Executor syncing, LastStop lastStop) throws IOException {
-        Set<GroupId> incomplete = ConcurrentHashMap.newKeySet();
-        Set<GroupId> lackingSegment = ConcurrentHashMap.newKeySet();
         // A lost frame may have voided entries, so replay them only if the segments may need them.
         boolean isNeedless = lacksEnd && !lastStop.mayHaveLostSectors();
-        Map<GroupId, List<Piece>> pieces = isNeedless ? new LinkedHashMap<>() : pieces();
+        Set<GroupId> wanted = isNeedless ? new LinkedHashSet<>() : journaledGroups();
         if (damaged || ambiguous) {
             // What cannot be read may have been written by a killed process, and not be on the disk yet.
-            logs.keySet().forEach(group -> pieces.putIfAbsent(group, List.of()));
+            wanted.addAll(logs.keySet());
         }
-        // A log that is not here was removed, or has moved: its segments were synced before.
-        List<GroupId> groups =
-                pieces.keySet().stream().filter(logs::containsKey).toList();
-        ParallelIo.forEach(files, groups, syncing, group -> {
+        List<GroupId> groups = List.copyOf(wanted);
+        Result result = new Result(
+                newestLap,
+                groups.size(),
+                damaged,
+                ambiguous,
+                ConcurrentHashMap.newKeySet(),
+                ConcurrentHashMap.newKeySet());
+        int perPass = (int) Math.max(1, Math.min(groups.size(), files.maxOpenFiles() / DESCRIPTOR_SHARE));
+        for (int from = 0; from < groups.size(); from += perPass) {
+            List<GroupId> some = groups.subList(from, Math.min(groups.size(), from + perPass));
+            try (Pass pass = new Pass(!isNeedless, lastStop.mayHaveLostSectors(), result)) {
+                pass.run(some, syncing);
+            }
+        }
+        return result;
+    }
+
+    /** One read of the journal, for logs whose segments can be open together. */
+    private final class Pass implements Closeable {
+        private final Map<GroupId, ReplayedSegment> segments = new ConcurrentHashMap<>();
+        private final boolean copies;
+        private final boolean isCacheCold;
+        private final Result result;
+
+        /** @param copies false to only sync the segments */
+        Pass(boolean copies, boolean isCacheCold, Result result) {
+            this.copies = copies;
+            this.isCacheCold = isCacheCold;
+            this.result = result;
+        }
+
+        void run(List<GroupId> groups, Executor syncing) throws IOException {
+            ParallelIo.forEach(files, groups, syncing, this::open);
+            if (copies) {
+                for (Lap lap : laps) {
+                    copy(lap);
+                }
+            }
+            List<GroupId> opened = groups.stream().filter(segments::containsKey).toList();
+            ParallelIo.forEach(
+                    files, opened, syncing, group -> segments.get(group).sync());
+            opened.stream().filter(group -> segments.get(group).hasGap()).forEach(result.incomplete()::add);
+        }
+
+        private void open(GroupId group) throws IOException {
             long newest = newestSegment(logs.get(group));
-            if (pieces.get(group).stream().anyMatch(piece -> piece.baseOffset() > newest)) {
-                lackingSegment.add(group);
+            if (copies && rangesOf(group).anyMatch(range -> range.baseOffset() > newest)) {
+                result.lackingSegment().add(group);
             }
-            if (newest != NO_SEGMENT && !write(logs.get(group), newest, pieces.get(group))) {
-                incomplete.add(group);
-            }
-        });
-        return new Result(newestLap, groups.size(), damaged, ambiguous, incomplete, lackingSegment);
-    }
-
-    /** Bytes that are to be written to a segment. */
-    private record Piece(long baseOffset, long position, ByteBuffer bytes) {
-        long end() {
-            return position + bytes.remaining();
-        }
-    }
-
-    /** What is to be written to each group's log, in its order. */
-    private Map<GroupId, List<Piece>> pieces() {
-        Map<GroupId, List<Piece>> pieces = new LinkedHashMap<>();
-        for (RedoLap lap : laps) {
-            for (RedoLap.Entry entry : lap.reliableEntries()) {
-                if (entry.length() == 0) {
-                    pieces.remove(entry.group());
-                } else {
-                    pieces.computeIfAbsent(entry.group(), group -> new ArrayList<>())
-                            .add(new Piece(entry.baseOffset(), entry.position(), lap.bytes(entry)));
+            if (newest != NO_SEGMENT) {
+                ReplayedSegment segment = new ReplayedSegment(files, logs.get(group), newest);
+                segments.put(group, segment);
+                Optional<JournaledAppends.Range> range = rangeOf(group, newest);
+                if (isCacheCold && range.isPresent()) {
+                    segment.prefetch(range.get());
                 }
             }
         }
-        return pieces;
+
+        private void copy(Lap lap) throws IOException {
+            if (lap.appends().groups().stream().anyMatch(segments::containsKey)) {
+                lap.frames().visitReliable(journalFiles, lap.file(), (entry, bytes) -> {
+                    ReplayedSegment segment = segments.get(entry.group());
+                    if (segment != null && lap.appends().counts(entry)) {
+                        segment.write(entry, bytes);
+                    }
+                });
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            IOException failure = null;
+            for (ReplayedSegment segment : segments.values()) {
+                try {
+                    segment.close();
+                } catch (IOException e) {
+                    failure = e;
+                }
+            }
+            if (failure != null) {
+                throw failure;
+            }
+        }
     }
 
-    /** Returns false if there is a gap before something. */
-    private boolean write(Path directory, long newest, List<Piece> pieces) throws IOException {
-        Path segment = SegmentFiles.log(directory, newest);
-        try (FileHandle handle = files.open(segment, FileSystem.Access.WRITE)) {
-            long modifiedMs = files.lastModifiedMs(segment);
-            boolean complete = write(handle, newest, pieces);
-            if (files.lastModifiedMs(segment) < modifiedMs) {
-                // The system clock is behind, and would expire a segment without timestamps early.
-                files.trySetLastModifiedMs(segment, modifiedMs);
-            }
-            handle.sync();
-            return complete;
-        }
+    private Set<GroupId> journaledGroups() {
+        Set<GroupId> groups = new LinkedHashSet<>();
+        laps.forEach(lap -> groups.addAll(lap.appends().groups()));
+        return groups;
+    }
+
+    private Stream<JournaledAppends.Range> rangesOf(GroupId group) {
+        return laps.stream().flatMap(lap -> lap.appends().rangesOf(group));
+    }
+
+    private Optional<JournaledAppends.Range> rangeOf(GroupId group, long baseOffset) {
+        return rangesOf(group).filter(range -> range.baseOffset() == baseOffset).reduce(JournaledAppends.Range::plus);
     }
 
     private long newestSegment(Path directory) throws IOException {
@@ -192,19 +259,5 @@ public final class RedoReplay {
                 .mapToLong(name -> SegmentFiles.number(name, SegmentFiles.LOG))
                 .max()
                 .orElse(NO_SEGMENT);
-    }
-
-    private static boolean write(FileHandle handle, long baseOffset, List<Piece> pieces) throws IOException {
-        long size = handle.size();
-        for (Piece piece : pieces) {
-            if (piece.baseOffset() == baseOffset) {
-                if (piece.position() > size) {
-                    return false;
-                }
-                size = Math.max(size, piece.end());
-                handle.write(new ByteBuffer[] {piece.bytes()}, 1, piece.position());
-            }
-        }
-        return true;
     }
 }

@@ -3,7 +3,6 @@ package io.flotilla.log.redo;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
-import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.model.GroupId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.Lock;
+import java.util.function.LongSupplier;
 
 /**
  * Makes the small appends of many logs durable with one sync. Each append is written to its segment, which is not synced, and once more
@@ -34,12 +34,13 @@ import java.util.concurrent.locks.Lock;
  * {@link #bar} must say that its appends until then are not to be. Blocking; thread-safe.
  */
 public final class RedoJournal {
-    /** How much of the disk a journal takes unless something else is said, in bytes. */
+    /** How much of the disk a journal takes unless it is configured or its load needs more, in bytes. */
     public static final long DEFAULT_BYTES = 64L << 20;
 
+    /** The largest journal. A volume of 125 MB/s reads it in two seconds, and writes it in two more. */
+    public static final long MAX_BYTES = 256L << 20;
+
     private static final int LAPS = 2;
-    /** A start reads a whole file into memory. With some room for barriers, which are written also to a full one. */
-    private static final long MOST_LAP_BYTES = SmallFiles.MOST_BYTES / 2;
     /** The files grow by so much at a time, as zeros. */
     private static final int GROWTH = 256 << 10;
     /** In pieces of this size: for a larger one the system would write more than what changes in it. */
@@ -92,15 +93,18 @@ public final class RedoJournal {
     private volatile boolean closing;
 
     private long lap;
-    private volatile long lapBytes = DEFAULT_BYTES / LAPS;
+    private final LapSize lapSize;
 
     /**
      * A journal whose files grow when they are first needed, or begun anew.
      *
      * @param directory the log directory, and its id
      * @param found the newest lap that was found there and replayed, or {@link RedoLap#NONE}
+     * @param nanoTime a monotonic clock, to measure the load
      */
-    public RedoJournal(FileSystem files, Path directory, UUID id, long found) throws IOException {
+    public RedoJournal(FileSystem files, Path directory, UUID id, long found, LongSupplier nanoTime)
+            throws IOException {
+        this.lapSize = new LapSize(nanoTime, DEFAULT_BYTES / LAPS);
         this.files = files;
         this.writing = files.newLock();
         this.directory = directory;
@@ -145,9 +149,12 @@ public final class RedoJournal {
         return name.matches("redo-[01]\\.journal");
     }
 
-    /** Sets how much of the disk it may take, both files together, in bytes, of which it uses 256 MB at most; 0: it is not used. */
-    public void setBytes(long bytes) {
-        lapBytes = Math.min(bytes / LAPS, MOST_LAP_BYTES);
+    /**
+     * Sets the bounds between which the load sizes it, in bytes of both files together. Neither counts beyond {@link #MAX_BYTES}. With 0 for
+     * both, it is not used.
+     */
+    public void setBytes(long min, long max) {
+        lapSize.setBounds(Math.min(min, MAX_BYTES) / LAPS, Math.min(max, MAX_BYTES) / LAPS);
     }
 
     /**
@@ -155,7 +162,7 @@ public final class RedoJournal {
      * each round bears its share of the second writes. Only between flush rounds; does not block.
      */
     public void checkpoint() {
-        long span = lapBytes - MAX_FRAME_BYTES;
+        long span = lapSize.bytes() - MAX_FRAME_BYTES;
         long mayWait = span <= 0 ? 0 : debtorsAtLapStart * Math.max(0, span - present().position) / span;
         while (toBeAsked.size() > mayWait) {
             Debtor debtor = toBeAsked.remove();
@@ -165,20 +172,21 @@ public final class RedoJournal {
         }
     }
 
-    /** The size of a lap; 0 while the journal is not used. */
-    public long lapBytes() {
-        return lapBytes;
+    /** The size that a lap has, or would grow to with so many busy logs; 0 while the journal is not used. */
+    public long lapBytesFor(long logs) {
+        return lapSize.bytesFor(logs);
     }
 
     /** The size that the next frame may have. Only between flush rounds; does not block. */
     public long maxFrameBytes() {
+        long lapBytes = lapSize.bytes();
         return Math.min(MAX_FRAME_BYTES, other().debtors.isEmpty() ? lapBytes : lapBytes - present().position);
     }
 
     /** Whether there is room for a frame with so many bytes in so many entries. Begins a lap if need be. Only between flush rounds. */
     public boolean hasRoomFor(long bytes, int entries) {
         long size = RedoFrame.size(entries, bytes);
-        if (size > lapBytes) {
+        if (size > lapSize.bytes()) {
             return false;
         }
         writing.lock();
@@ -190,7 +198,7 @@ public final class RedoJournal {
     }
 
     private boolean makeRoom(long size) {
-        if (present().position + size <= lapBytes) {
+        if (present().position + size <= lapSize.bytes()) {
             return true;
         }
         if (!other().debtors.isEmpty()) {
@@ -212,6 +220,7 @@ public final class RedoJournal {
         toBeAsked.clear();
         toBeAsked.addAll(List.copyOf(present().debtors));
         debtorsAtLapStart = toBeAsked.size();
+        lapSize.beginLap(present().groups.size());
         int frames = present().frames;
         lap++;
         present().position = 0;
@@ -233,11 +242,12 @@ public final class RedoJournal {
             open(present());
             long length = present().length;
             write(frame);
+            lapSize.wrote(frame.size());
             present().debtors.addAll(debtors);
             for (Debtor debtor : debtors) {
                 present().groups.add(debtor.group());
             }
-            return present().length - length;
+            return Math.max(0, present().length - length);
         } finally {
             writing.unlock();
         }
@@ -248,8 +258,18 @@ public final class RedoJournal {
         open(target);
         if (target.frames == 0) {
             begin(target);
+            shrink(target);
         }
         put(target, frame);
+    }
+
+    /** Frees the space that laps may no longer use. Only after a lap's first frame, because until then the bytes after it still count. */
+    private void shrink(Lap target) throws IOException {
+        long length = Math.max(DEFAULT_BYTES / LAPS, lapSize.maxBytes()) + RedoFrame.SECTOR;
+        if (target.length > length + MAX_FRAME_BYTES) {
+            target.length = length;
+            target.handle.truncate(length);
+        }
     }
 
     private void open(Lap target) throws IOException {
@@ -291,7 +311,7 @@ public final class RedoJournal {
 
     private void grow(Lap target, long needed) throws IOException {
         if (needed > target.length) {
-            long length = Math.max(needed, Math.min(target.length + GROWTH, lapBytes + RedoFrame.SECTOR));
+            long length = Math.max(needed, Math.min(target.length + GROWTH, lapSize.bytes() + RedoFrame.SECTOR));
             for (long at = target.length; at < length; at += ZEROS.capacity()) {
                 ByteBuffer zeros = ZEROS.duplicate().limit((int) Math.min(ZEROS.capacity(), length - at));
                 target.handle.write(new ByteBuffer[] {zeros}, 1, at);

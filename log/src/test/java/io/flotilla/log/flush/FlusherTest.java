@@ -275,8 +275,8 @@ class FlusherTest {
     private static RedoJournal redoJournal() throws IOException {
         MemoryFileSystem disk = new MemoryFileSystem();
         disk.createDirectories(Path.of("/d"));
-        RedoJournal journal = new RedoJournal(disk, Path.of("/d"), new UUID(1, 2), RedoLap.NONE);
-        journal.setBytes(64 << 10);
+        RedoJournal journal = new RedoJournal(disk, Path.of("/d"), new UUID(1, 2), RedoLap.NONE, () -> 0);
+        journal.setBytes(64 << 10, 64 << 10);
         return journal;
     }
 

@@ -53,8 +53,8 @@ class RedoJournalTest {
     void open() throws IOException {
         disk.createDirectories(DIRECTORY);
         disk.syncDirectory(Path.of("/"));
-        journal = new RedoJournal(disk, DIRECTORY, ID, RedoLap.NONE);
-        journal.setBytes(2 * LAP);
+        journal = new RedoJournal(disk, DIRECTORY, ID, RedoLap.NONE, () -> 0);
+        setBytes(2 * LAP);
     }
 
     /** Commits a frame of a log; false if there is no room. */
@@ -78,9 +78,17 @@ class RedoJournalTest {
         return RedoLap.read(SmallFiles.read(disk, RedoJournal.file(DIRECTORY, number)), ID);
     }
 
+    private List<RedoLap.Entry> entries(int number) throws IOException {
+        return new LapContent(SmallFiles.read(disk, RedoJournal.file(DIRECTORY, number)), ID).entries();
+    }
+
+    private void setBytes(long bytes) {
+        journal.setBytes(bytes, bytes);
+    }
+
     @Test
     void barsThatWaitForEachOtherShareAFrame() throws Exception {
-        journal.setBytes(100 * LAP);
+        setBytes(100 * LAP);
         List<Thread> threads = new ArrayList<>();
         for (int partition = 0; partition < 5; partition++) {
             Log log = new Log(partition);
@@ -109,7 +117,7 @@ class RedoJournalTest {
             thread.join();
         }
         assertThat(syncs[0]).isEqualTo(2);
-        assertThat(lap(0).entries().stream().filter(entry -> entry.length() == 0))
+        assertThat(entries(0).stream().filter(entry -> entry.length() == 0))
                 .extracting(entry -> entry.group().partition())
                 .containsExactlyInAnyOrder(0, 1, 2, 3, 4);
     }
@@ -126,17 +134,17 @@ class RedoJournalTest {
         }
         assertThat(asked).containsExactly(first);
         assertThat(commit(second)).as("a file for the third lap").isFalse();
-        assertThat(lap(0).entries()).hasSize(3);
+        assertThat(entries(0)).hasSize(3);
         journal.settled(first);
         assertThat(commit(second)).isTrue();
         assertThat(lap(0).lap()).isEqualTo(2);
-        assertThat(lap(0).entries()).hasSize(1);
-        assertThat(lap(1).entries()).hasSize(3);
+        assertThat(entries(0)).hasSize(1);
+        assertThat(entries(1)).hasSize(3);
     }
 
     @Test
     void theCheckpointKeepsStepWithTheLapAndEndsBeforeIt() throws IOException {
-        journal.setBytes(16 << 20);
+        setBytes(16 << 20);
         List<Log> logs = IntStream.range(0, 100).mapToObj(Log::new).toList();
         commit(logs, 7 << 20);
         for (int quarter = 1; quarter <= 4; quarter++) {
@@ -149,7 +157,7 @@ class RedoJournalTest {
 
     @Test
     void aFrameOverwritesAllOfThePageThatItStarts() throws IOException {
-        journal.setBytes(32 << 10);
+        setBytes(32 << 10);
         commit(new Log(1));
         Path file = RedoJournal.file(DIRECTORY, 0);
         disk.flip(file, 8191, 1);
@@ -158,7 +166,7 @@ class RedoJournalTest {
         assertThat(SmallFiles.read(disk, file)[8191]).isZero();
         assertThat(SmallFiles.read(disk, file)[8192]).isNotZero();
         commit(new Log(1));
-        assertThat(lap(0).entries()).hasSize(3);
+        assertThat(entries(0)).hasSize(3);
     }
 
     @Test
@@ -180,11 +188,11 @@ class RedoJournalTest {
             commit(new Log(i));
         }
         assertThat(List.of(lap(0).lap(), lap(1).lap())).containsExactly(0L, 1L);
-        journal = new RedoJournal(disk, DIRECTORY, ID, 1);
+        journal = new RedoJournal(disk, DIRECTORY, ID, 1, () -> 0);
         assertThat(List.of(lap(0).lap(), lap(1).lap()))
                 .as("no lap after another")
                 .containsExactly(0L, 3L);
-        assertThat(lap(1).entries()).isEmpty();
+        assertThat(entries(1)).isEmpty();
     }
 
     @Test
@@ -195,7 +203,7 @@ class RedoJournalTest {
         }
         int[] syncs = {0};
         disk.setFaults((operation, path) -> syncs[0] += operation == Operation.SYNC ? 1 : 0);
-        journal.setBytes(8 * LAP);
+        setBytes(8 * LAP);
         commit(log);
         assertThat(syncs[0]).as("it grows").isEqualTo(2);
         commit(log);
@@ -208,11 +216,11 @@ class RedoJournalTest {
         commit(log);
         journal.settled(log);
         journal.bar(new Log(2).group());
-        assertThat(lap(0).entries()).hasSize(1);
+        assertThat(entries(0)).hasSize(1);
         journal.bar(log.group());
         journal.bar(log.group());
-        assertThat(lap(0).entries()).hasSize(2);
-        assertThat(lap(0).entries().get(1).length()).isZero();
+        assertThat(entries(0)).hasSize(2);
+        assertThat(entries(0).get(1).length()).isZero();
     }
 
     @Test
@@ -223,10 +231,7 @@ class RedoJournalTest {
         }
         commit(new Log(2));
         journal.bar(log.group());
-        assertThat(lap(1).entries())
-                .last()
-                .returns(log.group(), RedoLap.Entry::group)
-                .returns(0, RedoLap.Entry::length);
+        assertThat(entries(1)).last().returns(log.group(), RedoLap.Entry::group).returns(0, RedoLap.Entry::length);
     }
 
     @Test
@@ -236,7 +241,7 @@ class RedoJournalTest {
             assertThat(asked.size()).isLessThan(100);
         }
         journal.bar(log.group());
-        assertThat(lap(1).entries().get(lap(1).entries().size() - 1).length()).isZero();
+        assertThat(entries(1).get(entries(1).size() - 1).length()).isZero();
     }
 
     @Test
@@ -257,7 +262,7 @@ class RedoJournalTest {
 
     @Test
     void isNotUsedWithoutRoomForIt() throws IOException {
-        journal.setBytes(0);
+        setBytes(0);
         assertThat(commit(new Log(1))).isFalse();
         assertThat(disk.list(DIRECTORY)).isEmpty();
     }
@@ -273,14 +278,14 @@ class RedoJournalTest {
         assertThatThrownBy(() -> commit(new Log(2))).isInstanceOf(NoSpaceException.class);
         disk.setFaults((operation, path) -> {});
         commit(new Log(3));
-        assertThat(lap(0).entries()).hasSize(2);
+        assertThat(entries(0)).hasSize(2);
         assertThat(lap(0).isDamaged()).isFalse();
     }
 
     @Test
     void noFileBecomesLargerThanAStartReads() {
-        journal.setBytes(Long.MAX_VALUE);
+        setBytes(Long.MAX_VALUE);
         assertThat(journal.hasRoomFor(1 << 20, 1)).isTrue();
-        assertThat(journal.hasRoomFor(SmallFiles.MOST_BYTES, 1)).isFalse();
+        assertThat(journal.hasRoomFor(RedoJournal.MAX_BYTES / 2, 1)).isFalse();
     }
 }

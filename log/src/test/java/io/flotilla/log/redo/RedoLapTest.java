@@ -69,17 +69,18 @@ class RedoLapTest {
     @Test
     void findsTheBytesOfEachEntryAgain() {
         byte[] second = frame(6, 1, 700, 30);
-        RedoLap lap = RedoLap.read(file(first(6, 0), second), DIRECTORY);
+        LapContent content = new LapContent(file(first(6, 0), second), DIRECTORY);
+        RedoLap lap = content.lap();
         assertThat(lap.lap()).isEqualTo(6);
         assertThat(lap.frames()).isEqualTo(2);
         assertThat(lap.isDamaged()).isFalse();
-        assertThat(lap.entries()).hasSize(2);
-        RedoLap.Entry entry = lap.entries().get(1);
+        assertThat(content.entries()).hasSize(2);
+        RedoLap.Entry entry = content.entries().get(1);
         assertThat(entry.group()).isEqualTo(GROUP);
         assertThat(entry.baseOffset()).isEqualTo(10);
         assertThat(entry.position()).isEqualTo(1030);
         byte[] expected = Arrays.copyOfRange(second, 32 + 80 + 700, 32 + 80 + 730);
-        assertThat(lap.bytes(entry)).isEqualTo(ByteBuffer.wrap(expected));
+        assertThat(content.bytes(entry)).isEqualTo(ByteBuffer.wrap(expected));
     }
 
     @Test
@@ -88,6 +89,13 @@ class RedoLapTest {
         RedoLap zeros = RedoLap.read(new byte[4096], DIRECTORY);
         assertThat(zeros.lap()).isEqualTo(RedoLap.NONE);
         assertThat(zeros.isDamaged()).isFalse();
+    }
+
+    @Test
+    void aFileThatEndsInItsLastFramesPaddingIsTruncated() {
+        RedoLap lap = RedoLap.read(Arrays.copyOf(file(first(6, 0), frame(6, 1, 100)), 800), DIRECTORY);
+        assertThat(lap.frames()).isEqualTo(2);
+        assertThat(lap.isTruncated()).isTrue();
     }
 
     @Test
@@ -138,9 +146,10 @@ class RedoLapTest {
         int length = 513 - RedoFrame.HEADER - RedoFrame.ENTRY;
         byte[] whole = file(first(6, 0), frame(6, 1, length));
 
-        RedoLap lap = RedoLap.read(flipped(whole, 1024 * Byte.SIZE), DIRECTORY);
+        LapContent content = new LapContent(flipped(whole, 1024 * Byte.SIZE), DIRECTORY);
+        RedoLap lap = content.lap();
         assertThat(lap.isDamaged()).isFalse();
-        assertThat(lap.bytes(lap.entries().get(0))).isEqualTo(ByteBuffer.wrap(whole, 1025 - length, length));
+        assertThat(content.bytes(content.entries().get(0))).isEqualTo(ByteBuffer.wrap(whole, 1025 - length, length));
     }
 
     @Test
@@ -157,10 +166,11 @@ class RedoLapTest {
     void aTornFrameWhoseCrcIsOneBitOffByChanceIsOnlyTorn() {
         byte[] torn = batches();
         Arrays.fill(torn, 1024, 1536, (byte) 0x55);
-        RedoLap lap = RedoLap.read(flipped(file(first(6, 0), frameOf(torn)), 3000 * Byte.SIZE), DIRECTORY);
+        LapContent content = new LapContent(flipped(file(first(6, 0), frameOf(torn)), 3000 * Byte.SIZE), DIRECTORY);
+        RedoLap lap = content.lap();
         assertThat(lap.isAmbiguous()).isFalse();
         assertThat(lap.isDamaged()).isFalse();
-        assertThat(lap.entries()).isEmpty();
+        assertThat(content.entries()).isEmpty();
     }
 
     private static byte[] batches() {
@@ -221,7 +231,7 @@ class RedoLapTest {
             RedoLap lap = RedoLap.read(lost, DIRECTORY);
             assertThat(lap.lap()).isEqualTo(6);
             assertThat(lap.isDamaged()).as("from %s", from).isTrue();
-            assertThat(lap.reliableEntries())
+            assertThat(new LapContent(lost, DIRECTORY).reliableEntries())
                     .as("what is lost may have voided all before it")
                     .singleElement()
                     .satisfies(entry -> assertThat(entry.frame()).isEqualTo(2));
@@ -242,6 +252,6 @@ class RedoLapTest {
         RedoLap lap = RedoLap.read(lost, DIRECTORY);
         assertThat(lap.lap()).isEqualTo(6);
         assertThat(lap.isDamaged()).isTrue();
-        assertThat(lap.reliableEntries()).hasSize(2);
+        assertThat(new LapContent(lost, DIRECTORY).reliableEntries()).hasSize(2);
     }
 }

@@ -40,8 +40,8 @@ public final class StorageProperties {
             .byDefault("67108864")
             .doc(
                     "How much of the disk each log directory's redo journal may take: small appends to many partitions share one sync"
-                            + " there, and their own files are synced later. Too small, it is in use only at times; it never takes more"
-                            + " than 268435456. 0: each append is synced in its own file.");
+                            + " there, and their own files are synced later. Unless you set it, it grows with the number of busy"
+                            + " partitions. It never takes more than 268435456. 0: each append is synced in its own file.");
 
     public static final Property<Integer> MAX_OPEN_SEGMENTS = RECORD_CARE
             .integer("log.max.open.segments")
