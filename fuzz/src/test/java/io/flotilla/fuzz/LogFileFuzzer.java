@@ -75,7 +75,8 @@ public final class LogFileFuzzer {
     private static void checkUnsealed(FileSystem files, byte[] offsets, byte[] times) throws IOException {
         try (FileHandle offsetFile = file(files, "0.index", offsets);
                 FileHandle timeFile = file(files, "0.timeindex", times)) {
-            SegmentIndex index = IndexFiles.loadUnsealed(offsetFile, timeFile, 0, END_OFFSET, MAX_TIMESTAMP);
+            SegmentIndex index =
+                    IndexFiles.loadUnsealed(offsetFile, timeFile, 0, END_OFFSET, MAX_TIMESTAMP, END_OFFSET / 2);
             long previous = -1;
             for (int slot = 0; index != null && slot < index.size(); slot++) {
                 long offset = index.offsetAt(slot);

@@ -4,27 +4,45 @@ import io.flotilla.log.index.IndexWrite;
 import io.flotilla.log.index.SegmentIndex;
 import org.jspecify.annotations.NullMarked;
 
-/** Moves the older index entries of a log's active segment from the heap to its index files. Used on the log's loop. */
+/**
+ * Moves the older index entries of a log's active segment from the heap to its index files: when they are many, and after a snapshot,
+ * because recovery reads the header of every batch that the files do not cover. Used on the log's loop.
+ */
 @NullMarked
 final class IndexSpills {
     private final PartitionLog log;
+    private final PendingSnapshots snapshots;
     private boolean isWriting;
+
+    /** The index of the last snapshot that a spill has followed. */
+    private long followedIndex;
 
     /** The last spill met a shortage, so the next one waits for a tick. */
     private boolean isPaused;
 
-    IndexSpills(PartitionLog log) {
+    IndexSpills(PartitionLog log, PendingSnapshots snapshots) {
+        this.snapshots = snapshots;
         this.log = log;
     }
 
     /** Starts a spill if one is due. */
     void poll() {
         SegmentIndex index = log.state().active().index();
-        if (index.spillDueOffset() == Long.MAX_VALUE || isWriting || isPaused || !log.isUsable()) {
+        boolean isAfterSnapshot = snapshots.newestIndex() > followedIndex;
+        if ((!isAfterSnapshot && index.spillDueOffset() == Long.MAX_VALUE)
+                || isWriting
+                || isPaused
+                || !log.isUsable()) {
             return;
         }
-        long settledOffset = log.offsetAfter(Math.min(log.committedIndex(), log.durableIndex()));
-        if (index.spillDueOffset() >= settledOffset) {
+        long settledIndex = Math.min(log.committedIndex(), log.durableIndex());
+        long settledOffset = log.offsetAfter(settledIndex);
+        boolean isDue = index.spillDueOffset() < settledOffset;
+        if (isAfterSnapshot && settledIndex >= snapshots.newestIndex()) {
+            followedIndex = snapshots.newestIndex();
+            isDue |= index.fillsFiles(settledOffset);
+        }
+        if (!isDue) {
             return;
         }
         IndexWrite write = index.spill(settledOffset);

@@ -13,7 +13,7 @@ public class LogRules implements FlushRules, KeepOrAbstain {
     /** The rules as they must be. */
     public static final LogRules LOG = new LogRules();
 
-    /** Just as safe, for simulations: even the smallest appends switch between redo journal and segment every few rounds. */
+    /** Just as safe, for simulations: even the smallest appends switch between redo journal and segment, and lead to snapshots. */
     public static final LogRules SWITCHING = new LogRules() {
         @Override
         public int journalLimit(int chosenBytes, long round) {
@@ -23,9 +23,19 @@ public class LogRules implements FlushRules, KeepOrAbstain {
                 default -> chosenBytes;
             };
         }
+
+        @Override
+        public long replayScale() {
+            return 1 << 20;
+        }
     };
 
     LogRules() {}
+
+    /** Divides the bytes that logs may leave for recovery to replay. */
+    public long replayScale() {
+        return 1;
+    }
 
     /** Where what is known of producers ends when the log is cut: with the log. Else the next batch counts as a repetition. */
     long forgetSequencesFrom(long cutIndex) {

@@ -17,6 +17,7 @@ import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.Segment;
 import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.snapshot.SnapshotSchedule;
 import io.flotilla.log.verdict.VoteFloor;
 import io.flotilla.log.write.LogWriter;
 import io.flotilla.log.write.WriteProgress;
@@ -41,9 +42,10 @@ public final class PartitionLog extends LogView {
     private LogConfig config;
     private final Tail tail;
     private final LogAppends appends = new LogAppends(this);
-    private final IndexSpills spills = new IndexSpills(this);
+    private final IndexSpills spills;
     private final DelayedRemovals removals;
     private final PendingSnapshots snapshots;
+    private final ReplayBacklog backlog;
     private final LogPurges purges;
     private final AtomicLong commitMark = new AtomicLong();
     private volatile int commitMarkTerm;
@@ -81,6 +83,8 @@ public final class PartitionLog extends LogView {
         this.tail = new Tail(store.cache());
         this.removals = new DelayedRemovals(store.blocking(), config.fileDeleteDelayMs());
         this.snapshots = new PendingSnapshots(removals, state.listedIndex(), store.rules());
+        this.spills = new IndexSpills(this, snapshots);
+        this.backlog = new ReplayBacklog(this, snapshots, store.rules());
         this.commitMark.set(state().committedIndex());
     }
 
@@ -102,6 +106,7 @@ public final class PartitionLog extends LogView {
             committed(state().committedIndex());
             // Those that the last stop kept from going.
             retention.removeOldSegments();
+            backlog.start(loop);
         }
     }
 
@@ -395,6 +400,11 @@ public final class PartitionLog extends LogView {
         return retention;
     }
 
+    /** What recovery would replay; any thread. */
+    public SnapshotSchedule.Target backlog() {
+        return backlog;
+    }
+
     @Override
     public LogTiering tiering() {
         return new LogTiering(this, store);
@@ -493,10 +503,11 @@ public final class PartitionLog extends LogView {
     // ---- Inside
 
     /** Frees what durable and committed entries no longer need. */
-    private void settle() {
+    void settle() {
         tail.trim(disk().durableIndex(), state().committedIndex(), config.cacheBytes());
         state().dropIndexes(disk().syncedIndex());
         spills.poll();
+        backlog.update();
         long mark = Math.min(state().committedIndex(), disk().syncedIndex());
         if (mark != commitMark.get()) {
             commitMark.set(mark);

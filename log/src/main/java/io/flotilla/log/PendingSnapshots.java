@@ -16,10 +16,13 @@ import java.util.concurrent.Executor;
  * Not thread-safe.
  */
 final class PendingSnapshots {
-    /** @param listedIndex index up to which it lists the segments as closed, and with their present sizes */
-    private record Pending(long index, long listedIndex, byte[] bytes, List<Long> dropped) {
+    /**
+     * @param listedIndex index up to which it lists the segments as closed, and with their present sizes
+     * @param appendedBytes {@link LogState#appendedBytes} when it was taken
+     */
+    private record Pending(long index, long listedIndex, long appendedBytes, byte[] bytes, List<Long> dropped) {
         Pending listingUpTo(long limit) {
-            return new Pending(index, Math.min(listedIndex, limit), bytes, dropped);
+            return new Pending(index, Math.min(listedIndex, limit), appendedBytes, bytes, dropped);
         }
     }
 
@@ -27,6 +30,14 @@ final class PendingSnapshots {
     private final Executor remover;
     private final LogRules rules;
     private long listedIndex;
+
+    // Of the newest snapshot that this has passed to the writer; 0 before the first.
+    private long newestIndex;
+    private long newestAppendedBytes;
+    private int newestSize;
+
+    /** Null if nobody waits. */
+    private Runnable afterWrite;
 
     /**
      * @param remover frees the space of segments, in the background
@@ -45,7 +56,11 @@ final class PendingSnapshots {
 
     private void add(LogState state, List<Long> dropped) {
         queue.add(new Pending(
-                state.lastIndex(), state.active().baseIndex() - 1, rules.encode(state.snapshot()), dropped));
+                state.lastIndex(),
+                state.active().baseIndex() - 1,
+                state.appendedBytes(),
+                rules.encode(state.snapshot()),
+                dropped));
     }
 
     /** Has the last one written whose index is committed; it stands for those before it. */
@@ -62,8 +77,34 @@ final class PendingSnapshots {
         if (last != null) {
             writer.steps().snapshot(last.index(), last.bytes(), dropped, remover);
             listedIndex = last.listedIndex();
+            newestIndex = last.index();
+            newestAppendedBytes = last.appendedBytes();
+            newestSize = last.bytes().length;
+            if (afterWrite != null) {
+                writer.steps().finish(afterWrite);
+                afterWrite = null;
+            }
             writer.kick();
         }
+    }
+
+    /** Runs a task on the loop once the next snapshot is durable. Replaces an earlier task. */
+    void afterNextWrite(Runnable task) {
+        afterWrite = task;
+    }
+
+    long newestIndex() {
+        return newestIndex;
+    }
+
+    /** In bytes. */
+    int newestSize() {
+        return newestSize;
+    }
+
+    /** What recovery would replay; truncated batches still count. */
+    long bytesAfterNewest(LogState state) {
+        return state.appendedBytes() - newestAppendedBytes;
     }
 
     /** Whether none waits. */
@@ -110,5 +151,6 @@ final class PendingSnapshots {
     void replacedAt(long index) {
         queue.clear();
         listedIndex = index;
+        newestAppendedBytes = 0;
     }
 }

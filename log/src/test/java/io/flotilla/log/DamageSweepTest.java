@@ -101,6 +101,22 @@ class DamageSweepTest {
         assertThat(violations(replica, broken, chosen)).isNotEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "AT_SCHEDULED_SNAPSHOT,    false, KILLED",
+        "AT_SCHEDULED_SNAPSHOT,    false, POWER_LOST",
+        "AT_SCHEDULED_SNAPSHOT,    true,  POWER_LOST",
+        "AFTER_SCHEDULED_SNAPSHOT, true,  KILLED",
+        "AFTER_SCHEDULED_SNAPSHOT, false, POWER_LOST"
+    })
+    void damageThatRecoveryDoesNotReadCausesNoViolation(Tail tail, boolean journaled, LastStop stop)
+            throws IOException {
+        StoppedReplica replica = new StoppedReplica(new History(Content.PLAIN, tail, journaled, stop), FORMAT);
+        Predicate<Case> inLog = damage -> damage.file().startsWith(replica.fixture.path());
+
+        assertThat(violations(replica, LogRules.LOG, inLog)).isEmpty();
+    }
+
     @Test
     void aSegmentFromBeforeATruncationDoesNotPassForTheCommittedEntries() throws IOException {
         History history = new History(Content.PLAIN, Tail.MID_SEGMENT, false, LastStop.KILLED);

@@ -162,6 +162,14 @@ public final class LogFixture {
         log.tick(now);
     }
 
+    /** Has the snapshot written that the directory's schedule would request. The log must want one, and be committed. */
+    void snapshot() {
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        assertThat(log.backlog().wantsSnapshot()).isTrue();
+        log.backlog().requestSnapshot(() -> written.complete(null));
+        await(written);
+    }
+
     public void close() {
         CompletableFuture<Void> closed = log.close();
         tasks.runAll();

@@ -30,6 +30,10 @@ final class StoppedReplica extends TransactionalLog {
     enum Tail {
         MID_SEGMENT,
         AT_SNAPSHOT,
+        /** At a snapshot of the running log, which leaves the redo journal's entries in force and the index files unsealed. */
+        AT_SCHEDULED_SNAPSHOT,
+        /** One entry after such a snapshot. */
+        AFTER_SCHEDULED_SNAPSHOT,
         /** They continue in a new segment. */
         BEFORE_ROLL
     }
@@ -54,6 +58,9 @@ final class StoppedReplica extends TransactionalLog {
         fixture.config =
                 new LogConfig(16 << 10, 1000, 1024, 0, history.content == Content.WRITE_CACHING, 60_000, 100, 300);
         fixture.redoBytes = history.journaled ? 20 << 10 : 0;
+        boolean isScheduled =
+                history.tail == Tail.AT_SCHEDULED_SNAPSHOT || history.tail == Tail.AFTER_SCHEDULED_SNAPSHOT;
+        fixture.rules = isScheduled ? ReplayBoundTest.SCALED : LogRules.LOG;
         fixture.open();
         fixture.directory.raiseFormat(formatVersion);
         writeClosedSegments();
@@ -61,10 +68,16 @@ final class StoppedReplica extends TransactionalLog {
         commitAll();
         restart();
         replaceUncommittedEntries();
-        appendRecords(history.tail == Tail.BEFORE_ROLL ? 8 : 1);
+        appendRecords(history.tail == Tail.BEFORE_ROLL ? 8 : isScheduled ? 3 : 1);
         commitAll();
         if (history.tail == Tail.AT_SNAPSHOT) {
             restart();
+        } else if (isScheduled) {
+            fixture.snapshot();
+        }
+        if (history.tail == Tail.AFTER_SCHEDULED_SNAPSHOT) {
+            appendRecords(1);
+            commitAll();
         }
         SegmentInfo marked = activeSegment();
         boolean isMarked = fixture.log.commitMark() == fixture.log.lastIndex();

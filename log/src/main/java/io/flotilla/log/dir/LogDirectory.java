@@ -263,11 +263,15 @@ public final class LogDirectory implements DirectoryView {
 
     /**
      * Notes in the journal how far logs are known to be committed, by which recovery tells an interrupted write from damage.
-     * To be called about every second. Does not block.
+     * Requests the snapshots that bound what recovery replays. To be called about every second, by one thread at a time. Does not block.
      */
     public void markCommitted() {
         if (journal != null) {
             open.markCommitted(journal);
+            // A snapshot that finds no room would hold up the deletions behind it.
+            if (!space.isShort() && !flusher.isStalled()) {
+                open.scheduleSnapshots();
+            }
         }
     }
 

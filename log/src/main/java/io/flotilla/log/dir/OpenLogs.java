@@ -35,6 +35,7 @@ import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.log.segment.SegmentPatch;
 import io.flotilla.log.segment.Snapshots;
 import io.flotilla.log.snapshot.Snapshot;
+import io.flotilla.log.snapshot.SnapshotSchedule;
 import io.flotilla.log.verdict.KeepOrAbstain;
 import io.flotilla.log.verdict.LossEvidence;
 import io.flotilla.log.verdict.VoteFloor;
@@ -82,6 +83,7 @@ final class OpenLogs {
     private final Map<String, PartitionLog> open = new ConcurrentSkipListMap<>();
     private final TailCache cache = new TailCache();
     private final OpenSegments segments = new OpenSegments();
+    private final SnapshotSchedule snapshots;
 
     /** Logs whose commit mark may be ahead of the journal's. */
     private final Queue<PartitionLog> marked = new ConcurrentLinkedQueue<>();
@@ -112,6 +114,7 @@ final class OpenLogs {
         this.nanoTime = nanoTime;
         this.allocator = allocator;
         this.rules = rules;
+        this.snapshots = new SnapshotSchedule(rules.replayScale());
         this.removals = removals;
         this.formatVersion = formatVersion;
     }
@@ -458,6 +461,13 @@ final class OpenLogs {
     private void markCommitted(PartitionLog log, HardStateJournal journal) {
         log.watchCommitMark();
         journal.markCommitted(log.id().group(), log.commitMarkTerm(), () -> isOpen(log) ? log.commitMark() : 0);
+    }
+
+    /** See {@link SnapshotSchedule#tick}. */
+    void scheduleSnapshots() {
+        snapshots.tick(
+                open.values().stream().map(PartitionLog::backlog).toList(),
+                flusher.load().bytesPerSecond());
     }
 
     /** The directory failed. Does not block. */

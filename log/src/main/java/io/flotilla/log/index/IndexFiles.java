@@ -102,25 +102,57 @@ public final class IndexFiles {
      * the segment, and indexes the batches after the last offset entry.
      *
      * @param maxTimestamp the segment's largest below that offset
+     * @param maxTimestampOffset the last offset of the first batch that has it
      * @return null if the files are sealed, since those may hold entries that were never committed
      */
     public static SegmentIndex loadUnsealed(
-            FileHandle offsetFile, FileHandle timeFile, long baseOffset, long endOffset, long maxTimestamp)
+            FileHandle offsetFile,
+            FileHandle timeFile,
+            long baseOffset,
+            long endOffset,
+            long maxTimestamp,
+            long maxTimestampOffset)
             throws IOException {
         if (isSealed(timeFile)) {
             return null;
         }
         long limit = endOffset - baseOffset;
         long timeBytes = risingBytes(timeFile, TIME_ENTRY, Long.MAX_VALUE, limit);
-        if (timeBytes > 0) {
-            // Batches after the last time entry may have raised the largest timestamp, so the caller must see them.
-            ByteBuffer last = read(timeFile, timeBytes - TIME_ENTRY, TIME_ENTRY);
-            limit = last.getLong() == maxTimestamp ? limit : last.getInt();
-        } else if (maxTimestamp >= 0) {
-            limit = 0;
-        }
         long offsetBytes = risingBytes(offsetFile, OFFSET_ENTRY, limit, Long.MAX_VALUE);
-        return loadPrefix(offsetFile, offsetBytes, timeFile, timeBytes, baseOffset, SegmentIndex.SPILL_ENTRIES);
+        int maxOffset = (int) (maxTimestampOffset - baseOffset);
+        // No spill writes the last time entry, which is old if timestamps have stopped rising.
+        boolean hasStoppedRising =
+                timeBytes == timeFile.size() && bytesBelow(offsetFile, offsetBytes, maxOffset + 1L) < offsetBytes;
+        if (maxTimestamp >= 0 && !hasStoppedRising) {
+            // Batches after the last time entry may have raised the largest timestamp, so the caller must see them.
+            ByteBuffer last = timeBytes == 0 ? null : read(timeFile, timeBytes - TIME_ENTRY, TIME_ENTRY);
+            if (last == null || last.getLong() != maxTimestamp) {
+                offsetBytes = last == null ? 0 : bytesBelow(offsetFile, offsetBytes, last.getInt());
+            }
+        }
+        SegmentIndex index =
+                loadPrefix(offsetFile, offsetBytes, timeFile, timeBytes, baseOffset, SegmentIndex.SPILL_ENTRIES);
+        if (hasStoppedRising
+                && index.maxTimestamp() < maxTimestamp
+                && index.maxTimestampOffset() <= maxTimestampOffset) {
+            index.restoreTime(maxTimestamp, maxOffset);
+        }
+        return index;
+    }
+
+    /** The length of the entries below a relative offset, among the first {@code end} bytes of an offset index. Those must rise. */
+    private static long bytesBelow(FileHandle offsetFile, long end, long relativeOffset) throws IOException {
+        long low = 0;
+        long high = end / OFFSET_ENTRY;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (read(offsetFile, middle * OFFSET_ENTRY, OFFSET_ENTRY).getInt() < relativeOffset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low * OFFSET_ENTRY;
     }
 
     /** The length of the first entries whose two fields both rise, and stay below their limits. */

@@ -141,6 +141,11 @@ public final class SegmentIndex {
         return size < SPILL_ENTRIES ? Long.MAX_VALUE : offsetAt(SPILL_ENTRIES - 1);
     }
 
+    /** Whether the files have any entry after a {@link #spill} below this offset. */
+    public boolean fillsFiles(long belowOffset) {
+        return spilledOffsets.bytes() > 0 || countBelow(offsets, size, belowOffset) > 1;
+    }
+
     /** The write that spills all but the last of the entries below an offset. The batches below it must be committed and written. */
     public IndexWrite spill(long belowOffset) {
         return IndexFiles.encode(

@@ -52,13 +52,21 @@ final class IndexRecovery {
             if (sealed != null) {
                 return sealed;
             }
-            partial = IndexFiles.loadUnsealed(offsets, times, base, endOffset, segment.maxTimestamp());
+            partial = IndexFiles.loadUnsealed(
+                    offsets, times, base, endOffset, segment.maxTimestamp(), segment.maxTimestampOffset());
         } catch (NoSuchFileException e) {
             partial = null;
         }
-        if (partial != null && complete(partial, file, segment)) {
-            return partial;
+        SegmentIndex index = partial != null && complete(partial, file, segment) ? partial : rebuild(file, segment);
+        if (maySpill && index.fillsFiles(endOffset)) {
+            // Otherwise a second crash would read the same headers.
+            spill(index, endOffset);
         }
+        return index;
+    }
+
+    private SegmentIndex rebuild(FileHandle file, Segment segment) throws IOException {
+        long base = segment.baseOffset();
         SegmentIndex index = new SegmentIndex(base);
         BatchHeaders headers = new BatchHeaders(file, 0, segment.size());
         addRest(index, headers);
@@ -102,11 +110,15 @@ final class IndexRecovery {
 
     void spillIfDue(SegmentIndex index, long highWatermark) throws IOException {
         if (isDue(index, highWatermark)) {
-            IndexWrite write = index.spill(highWatermark);
-            maySpill = writer.spill(write);
-            if (maySpill) {
-                index.spilled(write);
-            }
+            spill(index, highWatermark);
+        }
+    }
+
+    private void spill(SegmentIndex index, long belowOffset) throws IOException {
+        IndexWrite write = index.spill(belowOffset);
+        maySpill = writer.spill(write);
+        if (maySpill) {
+            index.spilled(write);
         }
     }
 

@@ -51,7 +51,7 @@ final class TornWrite {
         }
         long writtenEnd = writtenEnd(position);
         if (isUnfinished(position, offset, writtenEnd)) {
-            return writtenEnd > position || followsIntactBatches(position, checkedFrom)
+            return writtenEnd > position || isIntactBelow(checkedFrom)
                     ? LossEvidence.UNFINISHED_WRITE
                     : LossEvidence.AMBIGUOUS_TAIL;
         }
@@ -64,9 +64,8 @@ final class TornWrite {
      * Zeros may be the end of a larger corruption, whose middle the redo journal has restored. So this reads the rest of the segment too,
      * which only a tail of nothing but zeros needs.
      */
-    private boolean followsIntactBatches(long position, long checkedFrom) throws IOException {
-        return position == 0
-                || position > checkedFrom && new BatchFileScan(file, 0, checkedFrom).run(batch -> null) == null;
+    private boolean isIntactBelow(long checkedFrom) throws IOException {
+        return new BatchFileScan(file, 0, checkedFrom).run(batch -> null) == null;
     }
 
     /** Follows the headers of an ambiguous tail, which begins at the state's end, to the last batch that has its full length. */

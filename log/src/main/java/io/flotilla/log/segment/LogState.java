@@ -51,6 +51,7 @@ public final class LogState {
     private long endOffset;
     private long committedIndex;
     private long listedIndex;
+    private long appendedBytes;
 
     /** The parts of a snapshot that change when a log does more than elect leaders. */
     private record Outline(long logStartOffset, long endOffset, int segments, CompactionMarks compaction) {}
@@ -116,6 +117,11 @@ public final class LogState {
     /** Index up to which the snapshot that this was restored from lists the segments as closed, and with their present sizes. */
     public long listedIndex() {
         return listedIndex;
+    }
+
+    /** Bytes appended or replayed since the snapshot that this state began with. Never falls. */
+    public long appendedBytes() {
+        return appendedBytes;
     }
 
     /** How far compaction has come. */
@@ -218,6 +224,7 @@ public final class LogState {
         RaftEntryBatch raftEntry = batch.isRaftEntry() ? RaftEntryBatch.parse(batch) : null;
         Segment active = active();
         long firstIndex = lastIndex + 1;
+        appendedBytes += batch.sizeInBytes();
         if (firstIndex > committedIndex) {
             uncommitted.add(firstIndex, active);
         }

@@ -82,9 +82,11 @@ public final class SegmentPatch {
                 return new RepairResult.Refused("a peer sent no whole batch");
             }
             long size = file.size();
+            // A spot ends with the snapshot that covers it, but the file may continue.
+            boolean continues = resumed || goesOn(file, size);
             if (position > size
-                    || index > spot.lastIndex() && position < size && !goesOn(file, size)
-                    || resumed && isPartOfZeroedEnd(file, batches)) {
+                    || index > spot.lastIndex() && position < size && !continues
+                    || continues && isPartOfZeroedEnd(file, batches)) {
                 listener.endLost();
             }
             String failure = write(file, batches);
