@@ -71,7 +71,6 @@ public enum FormatGate {
 
     /** Links store how far the way back to Kafka has come. */
     RETURN_STATUS(7),
-    SETTINGS_OF_FORMAT_7(7),
     /** The redo journal grows with the load. An older broker reads all of it into its heap. */
     GROWING_REDO_JOURNAL(7),
     /** Every metadata leader authorizes dead-letter topics, so with ACLs no broker insists on the default prefix. */
