@@ -32,6 +32,10 @@ tests:
       - {series: 'flotilla_memory_direct_failures_total{job="flotilla",instance="b1"}', values: 0+1x40}
       - {series: 'flotilla_transaction_coordinator_heap_bytes{job="flotilla",instance="b1"}', values: 90+0x40}
       - {series: 'flotilla_transaction_coordinator_heap_limit_bytes{job="flotilla",instance="b1"}', values: 100+0x40}
+      - {series: 'flotilla_cleaner_lag_seconds{job="flotilla",instance="b1"}', values: 3000+60x40}
+      # Partitions wait their turn, or get it soon after the hour.
+      - {series: 'flotilla_cleaner_lag_seconds{job="flotilla",instance="b2"}', values: 0+60x40}
+      - {series: 'flotilla_cleaner_lag_seconds{job="flotilla",instance="b3"}', values: 1800+60x36 0+0x3}
       - {series: 'flotilla_remote_store_reachable{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_remote_write_errors_total{job="flotilla",instance="b1"}', values: 0+2x40}
       - {series: 'flotilla_remote_upload_lag_seconds{job="flotilla",instance="b1"}', values: 0+60x40}
@@ -78,6 +82,7 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCoordinatorCannotTakeOver",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaMemoryPoolRefusing",severity="warning",job="flotilla",instance="b1",pool="groups"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaOutOfDirectMemory",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCompactionBehind",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectStoreUnreachable",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaUploadsBehind",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaObjectsLost",severity="warning",job="flotilla",instance="b1"}'}

@@ -192,6 +192,14 @@ groups:
           summary: A broker ran out of direct memory
           description: "It closes connections and delays replication. flotilla cluster health names the remedy."
 
+      - alert: FlotillaCompactionBehind
+        expr: flotilla_cleaner_lag_seconds > 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Compaction has not caught up with a partition for more than an hour
+          description: "The partition grows. Look for failed compactions in the broker log; if there are none, raise log.cleaner.threads or log.cleaner.io.max.bytes.per.second."
+
       - alert: FlotillaObjectStoreUnreachable
         expr: flotilla_remote_store_reachable == 0 and increase(flotilla_remote_write_errors_total[5m]) > 0
         for: 5m

@@ -52,6 +52,9 @@ public final class LogCompaction {
     /** The planned compaction purges tombstones and markers up to this index at most. */
     private long plannedPurgeIndex;
 
+    /** What the last compaction advised. */
+    private boolean filtersKeys;
+
     private CompletableFuture<Boolean> swapping;
     private long swaps;
     private LongSupplier heldFrom = () -> Long.MAX_VALUE;
@@ -210,7 +213,9 @@ public final class LogCompaction {
                 log.config().segmentBytes(),
                 settings.retentionMs(),
                 log.config().indexIntervalBytes(),
-                settings.keyMapBytes());
+                settings.keyMapBytes(),
+                settings.secret(),
+                filtersKeys);
     }
 
     /**
@@ -312,6 +317,7 @@ public final class LogCompaction {
     public void cleaned(Compactor.Progress.Done done) {
         if (log.isUsable()) {
             tombstones.compacted(done.nextTombstone());
+            filtersKeys = done.callsForFilter();
             log.state().cleaned(done.cleanedTo());
             snapshots.take(log.state(), List.of());
             snapshots.writeCommitted(log.state().committedIndex(), writer);

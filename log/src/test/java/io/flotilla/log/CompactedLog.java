@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.log.compact.CompactionPlan;
 import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.model.CompactionSettings;
+import io.flotilla.log.model.HashSecret;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
@@ -59,7 +60,10 @@ abstract class CompactedLog {
     CompactionPlan plan(long minLagMs, long everywhere) {
         return fixture.log
                 .compaction()
-                .plan(new CompactionSettings(minLagMs, RETENTION_MS, -1, 1 << 20), everywhere, fixture.now);
+                .plan(
+                        new CompactionSettings(minLagMs, RETENTION_MS, -1, 1 << 20, new HashSecret(1, 2)),
+                        everywhere,
+                        fixture.now);
     }
 
     void compact(long everywhere) throws IOException {

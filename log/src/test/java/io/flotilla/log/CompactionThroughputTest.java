@@ -8,6 +8,7 @@ import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.model.CompactionSettings;
+import io.flotilla.log.model.HashSecret;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogFailure;
 import io.flotilla.log.model.LogListener;
@@ -17,30 +18,30 @@ import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Random;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** How fast a log on a disk is compacted: {@code -Dflotilla.compaction=MB} says how large it is. */
+/** How fast a log on a disk is compacted: {@code -Dflotilla.compaction=MB} says how large it is before compression. */
 @EnabledIfSystemProperty(named = "flotilla.compaction", matches = "\\d+")
 class CompactionThroughputTest {
-    private static final int SEGMENT_BYTES = 64 << 20;
-    private static final int BATCH_RECORDS = 16;
-    private static final int VALUE_BYTES = 1000;
+    private static final int SEGMENT_BYTES = 8 << 20;
+    private static final int BATCH_BYTES = 64 << 10;
+    private static final int RECORDS_PER_KEY = 6;
     private static final long LENGTH = Long.getLong("flotilla.compaction", 0) << 20;
 
     private final Tasks tasks = new Tasks();
+    private int appended;
 
     @ParameterizedTest
-    @EnumSource(
-            value = Compression.class,
-            names = {"NONE", "LZ4"})
-    void ofThousandByteRecords(Compression compression, @TempDir Path path) throws IOException {
+    @CsvSource({"LZ4, 200, false", "LZ4, 200, true", "NONE, 1000, true"})
+    void ofJsonRecords(Compression compression, int valueBytes, boolean randomKeys, @TempDir Path path)
+            throws IOException {
         LogDirectory directory = LogDirectory.open(new JdkFileSystem(), path, LogFixture.IDENTITY, tasks.background);
         LogConfig config = new LogConfig(SEGMENT_BYTES, 1L << 40, 4096, 0, false, 60_000, 100, 0);
         OpenResult.Opened opened =
@@ -58,17 +59,18 @@ class CompactionThroughputTest {
             }
         });
         Random random = new Random(1);
-        int keys = (int) (LENGTH / VALUE_BYTES / 4);
-        while (log.sizeInBytes() < LENGTH) {
-            log.append(batch(compression, random, keys), 1, 1000);
+        int keys = (int) (LENGTH / valueBytes / RECORDS_PER_KEY);
+        IntSupplier key = () -> randomKeys ? random.nextInt(keys) : appended % keys;
+        while (appended < keys * RECORDS_PER_KEY) {
+            log.append(batch(compression, valueBytes, key, random), 1, 1000);
             tasks.runAll();
         }
         log.tick(1000);
         log.tick(1000);
         tasks.runAll();
-        CompactionPlan plan =
-                log.compaction().plan(new CompactionSettings(0, 1000, -1, 128 << 20), log.committedIndex(), 2000);
-        long start = System.nanoTime();
+        CompactionPlan plan = log.compaction()
+                .plan(new CompactionSettings(0, 1000, -1, 128 << 20, new HashSecret(1, 2)), log.committedIndex(), 2000);
+        long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         long before = log.sizeInBytes();
         try (Compactor compactor = new Compactor(log.compaction().files(), plan)) {
             Compactor.Progress progress = compactor.step(1 << 20);
@@ -79,33 +81,36 @@ class CompactionThroughputTest {
                 }
                 progress = compactor.step(1 << 20);
             }
-            double seconds = (System.nanoTime() - start) / 1e9;
+            double seconds = (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start) / 1e9;
             System.out.printf(
-                    "%s: %d MB with %d keys to %d MB in %.1f s: read %.0f MB/s, wrote %.0f MB/s%n",
+                    "%s: %d MB with %d keys to %d MB in %.2f CPU s: read %d MB, wrote %d MB%n",
                     compression,
                     before >> 20,
                     keys,
                     log.sizeInBytes() >> 20,
                     seconds,
-                    compactor.bytesRead() / seconds / 1e6,
-                    compactor.bytesWritten() / seconds / 1e6);
+                    compactor.bytesRead() >> 20,
+                    compactor.bytesWritten() >> 20);
         }
-        assertThat(log.sizeInBytes()).isLessThan(before / 2);
+        assertThat(log.sizeInBytes()).isLessThan(before * 2 / 3);
         log.close();
         tasks.runAll();
         directory.close();
         tasks.runAll();
     }
 
-    private static ByteBuf batch(Compression compression, Random random, int keys) {
+    private ByteBuf batch(Compression compression, int valueBytes, IntSupplier key, Random random) {
+        String padding = "x".repeat(valueBytes - 190);
         try (RecordBatchBuilder builder =
                 new RecordBatchBuilder(PooledByteBufAllocator.DEFAULT).compression(compression)) {
-            for (int i = 0; i < BATCH_RECORDS; i++) {
-                // Half of a value is the same everywhere, so that it compresses.
-                byte[] value = new byte[VALUE_BYTES];
-                random.nextBytes(value);
-                Arrays.fill(value, 0, VALUE_BYTES / 2, (byte) 'x');
-                builder.append(1000, ("key" + random.nextInt(keys)).getBytes(StandardCharsets.UTF_8), value);
+            for (int i = 0; i < BATCH_BYTES / valueBytes; i++, appended++) {
+                int id = key.getAsInt();
+                String value = "{\"id\":" + id + ",\"customer\":\"c" + random.nextInt(100_000)
+                        + "\",\"status\":\"shipped\",\"currency\":\"EUR\",\"total\":" + random.nextInt(90_000)
+                        + ",\"lines\":[{\"sku\":\"s" + random.nextInt(5_000) + "\",\"quantity\":1}],\"trace\":\""
+                        + Long.toHexString(random.nextLong()) + Integer.toHexString(random.nextInt())
+                        + "\",\"source\":\"checkout-service\",\"note\":\"" + padding + "\"}";
+                builder.append(1000, "order-" + id, value);
             }
             return builder.build();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.log.compact.CompactionPlan;
 import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.model.CompactionSettings;
+import io.flotilla.log.model.HashSecret;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.Compression;
@@ -139,7 +140,8 @@ final class CompactionWorkload {
 
     /** A whole compaction, with other work between its pieces. */
     void compact() throws IOException {
-        CompactionSettings settings = new CompactionSettings(0, DELETE_RETENTION_MS, -1, keyMapBytes);
+        CompactionSettings settings =
+                new CompactionSettings(0, DELETE_RETENTION_MS, -1, keyMapBytes, new HashSecret(1, 2));
         CompactionPlan plan = fixture.log.compaction().plan(settings, fixture.log.committedIndex(), fixture.now);
         fixture.tasks.runAll();
         if (plan == null) {

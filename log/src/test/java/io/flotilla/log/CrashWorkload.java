@@ -15,6 +15,7 @@ import io.flotilla.log.mirror.MirrorHistory;
 import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.model.Configuration;
 import io.flotilla.log.model.DamagedLogException;
+import io.flotilla.log.model.HashSecret;
 import io.flotilla.log.model.LogFailedException;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
@@ -257,7 +258,8 @@ final class CrashWorkload {
     private void compact() throws IOException {
         if (compactor == null) {
             long keyMapBytes = random.nextInt(3) == 0 ? 240 : 1 << 20;
-            CompactionSettings settings = new CompactionSettings(0, DELETE_RETENTION_MS, -1, keyMapBytes);
+            CompactionSettings settings =
+                    new CompactionSettings(0, DELETE_RETENTION_MS, -1, keyMapBytes, new HashSecret(1, 2));
             CompactionPlan plan = fixture.log.compaction().plan(settings, committed, fixture.now);
             if (plan != null) {
                 List<CompactionPlan.Source> segments = plan.segments();

@@ -11,6 +11,7 @@ import io.flotilla.log.producer.ProducerState;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.KeptRecords;
 import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -188,6 +189,25 @@ class LogCompactionTest extends CompactedLog {
         assertThat(left).extracting(RecordBatch::recordCount).containsExactly(0, 1, 1);
         assertThat(left.get(1).crc()).isEqualTo(crc);
         left.forEach(batch -> batch.buffer().release());
+    }
+
+    /** Early releases stored compressed batches unchecked. */
+    @Test
+    void aRecordStaysAlthoughAReplacedOneClaimsItsOffset() throws IOException {
+        try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
+            ByteBuf batch = builder.append(fixture.now, "a", "1")
+                    .append(fixture.now, "b", "1")
+                    .build();
+            RecordBatch view = new RecordBatch().wrap(batch, 0);
+            int secondOffsetDelta = view.recordsPosition() + view.recordsSizeInBytes() / 2 + 3;
+            batch.setByte(secondOffsetDelta, 0);
+            batch.setInt(CRC_POSITION, (int) view.computeCrc());
+            fixture.log.append(batch, 1, fixture.now);
+        }
+        append("a", "2");
+        roll();
+        compact(EVERYWHERE);
+        assertThat(records()).containsExactly("b=1", "a=2");
     }
 
     @Test

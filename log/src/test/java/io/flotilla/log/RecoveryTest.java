@@ -416,7 +416,7 @@ class RecoveryTest extends RecoveryFixture {
         assertThat(fixture.log.sizeInBytes()).isEqualTo(closedAt);
         fixture.log.committed(fixture.log.lastIndex());
         // Has a snapshot written.
-        fixture.log.compaction().cleaned(new Compactor.Progress.Done(0, KeptTombstone.NONE));
+        fixture.log.compaction().cleaned(new Compactor.Progress.Done(0, KeptTombstone.NONE, false));
         fixture.tasks.runAll();
         fixture.kill();
         fixture.open();

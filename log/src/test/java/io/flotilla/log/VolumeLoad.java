@@ -3,6 +3,7 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.dir.OpenResult;
+import io.flotilla.log.flush.BackgroundPace;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.WrappedFileHandle;
 import io.flotilla.log.fs.WrappedFileSystem;
@@ -26,6 +27,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Producers that append to the logs of one directory on a {@link Volume}, in virtual time. The volume counts writes and drops them. */
 final class VolumeLoad implements AutoCloseable {
@@ -55,6 +57,7 @@ final class VolumeLoad implements AutoCloseable {
 
     private final List<Long> waits = new ArrayList<>();
 
+    private @Nullable Rewrite rewrite;
     private Volume volume;
     private Runnable producers = () -> {};
     private long roundBegan;
@@ -202,6 +205,57 @@ final class VolumeLoad implements AutoCloseable {
         return new Waits((double) waits.get(waits.size() * 99 / 100) / MS, syncs * 1e6 / totalBytes);
     }
 
+    /** Adds a compaction that never ends. */
+    void compact(Pacing pacing) {
+        rewrite = new Rewrite(pacing);
+    }
+
+    interface Pacing {
+        long pauseMs(BackgroundPace pace, long bytes);
+    }
+
+    /** Uses the volume as compaction does: each step reads and writes 1 MiB, and every fourth one syncs. */
+    private final class Rewrite {
+        private static final int STEP_BYTES = 1 << 20;
+        private static final int STEPS_PER_SYNC = 4;
+        private static final long STEP_CPU_NANOS = 4 * MS;
+
+        private final Pacing pacing;
+        private long now = fixture.nanos;
+        private final BackgroundPace pace = new BackgroundPace(() -> now);
+        private long watched = now;
+        private long steps;
+        private int phase;
+
+        Rewrite(Pacing pacing) {
+            this.pacing = pacing;
+        }
+
+        private void runUntil(long time) {
+            if (time - watched >= SECOND) {
+                watched = time;
+                fixture.directory.watch();
+                pace.update(fixture.directory.load());
+            }
+            while (now <= time) {
+                switch (phase++ % 3) {
+                    case 0 -> now = queue(STEP_BYTES) + STEP_CPU_NANOS;
+                    case 1 -> now = queue(++steps % STEPS_PER_SYNC == 0 ? STEPS_PER_SYNC * STEP_BYTES : 0);
+                    default -> now += pacing.pauseMs(pace, 2 * STEP_BYTES) * MS;
+                }
+            }
+        }
+
+        /** The kernel submits all I/Os of a read or a sync at once. */
+        private long queue(int bytes) {
+            long end = now;
+            for (int left = bytes; left > 0; left -= Volume.IO_BYTES) {
+                end = transfer(now, Volume.IO_BYTES);
+            }
+            return end;
+        }
+    }
+
     /** Returns when an I/O ends. Times vary by a fifth. */
     private long transfer(long start, long bytes) {
         long forBytes = vary(bytes * SECOND / volume.bytesPerSecond());
@@ -256,6 +310,9 @@ final class VolumeLoad implements AutoCloseable {
             long now = Math.max(syncedAt, threads.size() < Volume.PARALLEL_SYNCS ? roundBegan : threads.remove());
             do {
                 long bytes = Math.min(unsyncedBytes, Volume.IO_BYTES);
+                if (rewrite != null) {
+                    rewrite.runUntil(now);
+                }
                 now = transfer(now, bytes);
                 unsyncedBytes -= bytes;
             } while (unsyncedBytes > 0);

@@ -18,7 +18,7 @@ import io.flotilla.log.fs.ShortageException;
 import io.flotilla.log.index.CorruptAbortFileException;
 import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.model.DamagedLogException;
-import io.flotilla.log.rate.RateLimiter;
+import io.flotilla.log.model.HashSecret;
 import io.flotilla.log.segment.CompactedSegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +52,6 @@ public final class Compaction {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
-    private static final long STEP_BYTES = 1 << 20;
 
     private final Replica replica;
     private final EventLoop loop;
@@ -60,9 +59,9 @@ public final class Compaction {
     private final Clock clock;
     private final PeerCopies peers;
     private final long keyMapBytes;
+    private final HashSecret secret;
     private final MemoryPool memory;
-    private final double bytesPerSecond;
-    private final RateLimiter limiter;
+    private final CleanerPace pace;
     private final Metrics metrics;
     private final CompletableFuture<Outcome> ended = new CompletableFuture<>();
     private Compactor compactor;
@@ -78,8 +77,9 @@ public final class Compaction {
             Clock clock,
             PeerCopies peers,
             long keyMapBytes,
+            HashSecret secret,
             MemoryPool memory,
-            double bytesPerSecond,
+            CleanerPace pace,
             Metrics metrics) {
         this.replica = replica;
         this.loop = loop;
@@ -88,8 +88,8 @@ public final class Compaction {
         this.peers = peers;
         this.keyMapBytes = keyMapBytes;
         this.memory = memory;
-        this.bytesPerSecond = bytesPerSecond;
-        this.limiter = new RateLimiter(() -> bytesPerSecond, 0, clock::nanoTime);
+        this.secret = secret;
+        this.pace = pace;
         this.metrics = metrics;
     }
 
@@ -135,7 +135,8 @@ public final class Compaction {
                 config.minCompactionLagMs(),
                 config.deleteRetentionMs(),
                 config.delete() ? config.retentionMs() : Retention.UNLIMITED,
-                keyMapBytes);
+                keyMapBytes,
+                secret);
         LogCompaction log = replica.log().compaction();
         files = log.files();
         return scope == Scope.ALL
@@ -161,7 +162,7 @@ public final class Compaction {
         }
         Progress progress;
         try {
-            progress = compactor.step(Math.max(1, Math.min(STEP_BYTES, (long) bytesPerSecond)));
+            progress = compactor.step(pace.stepBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -194,7 +195,7 @@ public final class Compaction {
         metrics.cleanerWrittenBytes.add(compactor.bytesWritten() - written);
         read = compactor.bytesRead();
         written = compactor.bytesWritten();
-        return Math.max(limiter.record(bytes), replica.directory().background().record(bytes));
+        return pace.record(replica.directory().background(), bytes);
     }
 
     private void pause(long ms, Runnable then) {

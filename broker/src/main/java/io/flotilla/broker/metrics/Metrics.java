@@ -138,6 +138,11 @@ public final class Metrics {
             "flotilla_cleaner_max_dirty_percent",
             "The largest share of a partition that was not compacted yet, in percent, when the cleaner last looked");
 
+    /** The longest time for which a partition has been due for compaction without the cleaner gaining on it, in seconds. */
+    public final Gauge cleanerLagSeconds = gauge(
+            "flotilla_cleaner_lag_seconds",
+            "The longest time for which a partition has been due for compaction without the cleaner gaining on it");
+
     /** Partitions whose compaction failed, or waits for a repair. */
     public final Gauge cleanerUncleanable = gauge(
             "flotilla_cleaner_uncleanable_partitions", "Partitions whose compaction failed, or waits for a repair");

@@ -9,6 +9,7 @@ import io.flotilla.log.compact.Compactor;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
 import io.flotilla.log.model.CompactionSettings;
+import io.flotilla.log.model.HashSecret;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import java.io.IOException;
@@ -308,8 +309,8 @@ class RetentionTest {
             cluster.produce(leader, Batches.keyed("key", "x".repeat(SEGMENT_BYTES / 3)));
         }
         PartitionLog log = cluster.replica(leader).log();
-        CompactionPlan plan =
-                log.compaction().plan(new CompactionSettings(0, 0, -1, 1 << 20), 0, cluster.loop.millis());
+        CompactionPlan plan = log.compaction()
+                .plan(new CompactionSettings(0, 0, -1, 1 << 20, new HashSecret(1, 2)), 0, cluster.loop.millis());
         try (Compactor compactor = new Compactor(log.compaction().files(), plan)) {
             Compactor.Progress.Compacted compacted = (Compactor.Progress.Compacted) compactor.step(1 << 20);
             // The deletion commits while the swap waits for the leader's disk.

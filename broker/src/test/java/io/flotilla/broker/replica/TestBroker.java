@@ -15,6 +15,7 @@ import io.flotilla.broker.lifecycle.ReplicaOpener;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.logdir.ReplicaMoves;
 import io.flotilla.broker.maintenance.Cleaner;
+import io.flotilla.broker.maintenance.CleanerPace;
 import io.flotilla.broker.maintenance.Compaction;
 import io.flotilla.broker.maintenance.RangeChecksumHandler;
 import io.flotilla.broker.maintenance.ReadCommittedHandler;
@@ -36,6 +37,7 @@ import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.meta.HardStateJournal;
 import io.flotilla.log.meta.MetaProperties;
+import io.flotilla.log.model.HashSecret;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.ReadCommittedRequest;
 import io.netty.buffer.ByteBuf;
@@ -46,6 +48,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -381,16 +384,26 @@ public final class TestBroker {
                         loop,
                         copies,
                         1 << 20,
+                        new HashSecret(1, 2),
                         MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime),
-                        Double.MAX_VALUE,
+                        new CleanerPace(OptionalDouble.of(Double.MAX_VALUE), loop),
                         new Metrics())
                 .run(Compaction.Scope.ALL);
     }
 
     /** A cleaner with one thread; not started. */
     public Cleaner cleaner(long backoffMs, Metrics metrics) {
+        return cleaner(backoffMs, Double.MAX_VALUE, metrics);
+    }
+
+    public Cleaner cleaner(long backoffMs, double bytesPerSecond, Metrics metrics) {
         Cleaner.Settings settings = new Cleaner.Settings(
-                1, backoffMs, Double.MAX_VALUE, 1 << 20, MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime));
+                1,
+                backoffMs,
+                OptionalDouble.of(bytesPerSecond),
+                1 << 20,
+                MemoryPool.standalone(Pool.CLEANER, 1 << 20, loop::nanoTime),
+                new HashSecret(1, 2));
         return new Cleaner(loop, disk, loop, replicas, copies, settings, metrics);
     }
 

@@ -28,7 +28,7 @@ final class BatchCleaner {
     private static final long NO_TOMBSTONE = Long.MAX_VALUE;
 
     private final CompactionPlan plan;
-    private final KeyOffsets keys;
+    private final KeyScan keys;
     private final AbortedBatches aborted;
     private final long[] remembered;
     /** The map tells nothing of records from here on. */
@@ -42,12 +42,14 @@ final class BatchCleaner {
 
     private KeptTombstone nextTombstone = KeptTombstone.NONE;
     private int unreadableBatches;
+    private long keptRecords;
+    private long removedRecords;
 
-    BatchCleaner(CompactionPlan plan, KeyOffsets keys, AbortedBatches aborted, long mapEnd) {
+    BatchCleaner(CompactionPlan plan, KeyScan keys, AbortedBatches aborted) {
         this.plan = plan;
         this.keys = keys;
         this.aborted = aborted;
-        this.mapEnd = mapEnd;
+        this.mapEnd = keys.end();
         this.remembered = plan.producerBatches().clone();
         Arrays.sort(remembered);
     }
@@ -64,10 +66,35 @@ final class BatchCleaner {
         if (EmptyBatch.is(batch) || aborted.contains(batch)) {
             return removeUnlessRemembered(batch, target);
         }
+        int replaced = keys.replacedIn(batch);
+        if (replaced == 0) {
+            count(batch, batch.recordCount());
+            return keepRecords(batch, target);
+        }
+        boolean holdsLastRecord = batch.baseOffset() <= plan.lastOffset() && plan.lastOffset() <= batch.lastOffset();
+        if (replaced == batch.recordCount() && !holdsLastRecord) {
+            count(batch, 0);
+            return removeUnlessRemembered(batch, target);
+        }
+        return cleanRecords(batch, target);
+    }
+
+    private void count(RecordBatch batch, int survivors) {
+        keptRecords += survivors;
+        removedRecords += batch.recordCount() - survivors;
+    }
+
+    /** Whether the next compaction should {@linkplain CompactionPlan#filtersKeys filter keys}. */
+    boolean callsForFilter() {
+        return keys.callsForFilter(keptRecords, removedRecords);
+    }
+
+    private boolean cleanRecords(RecordBatch batch, CompactedFile target) throws IOException {
         ByteBuf body = null;
         try {
             body = decompress(batch);
             int records = choose(batch, body, target);
+            count(batch, kept.cardinality());
             boolean keepsTombstones = firstTombstone != NO_TOMBSTONE && batch.lastOffset() < mapEnd;
             boolean setsHorizon = keepsTombstones && isMetFirst(batch);
             long expiresMs = setsHorizon ? plan.deleteHorizon() : batch.deleteHorizon();
@@ -212,7 +239,7 @@ final class BatchCleaner {
         if (record.offset() >= mapEnd || record.offset() == plan.lastOffset()) {
             return true;
         }
-        if (!record.hasKey() || keys.get(record.key()) > record.offset()) {
+        if (!record.hasKey() || keys.isReplaced(record)) {
             return false;
         }
         return record.hasValue() || !expired || record.offset() >= plan.tombstonesBelow();

@@ -20,7 +20,9 @@ import java.util.function.Consumer;
 
 /**
  * The file that compaction writes: what stays of the batches of some segments, and an empty batch for each run of those that
- * go. A run is of one term, and ends where a batch or Raft entry stays. Blocking; not thread-safe.
+ * go. A run is of one term, and ends where a batch or Raft entry stays.
+ *
+ * <p>A segment that loses nothing is not rewritten, so the output is only measured until it is {@linkplain #require required}. Blocking; not thread-safe.
  */
 final class CompactedFile implements Closeable {
     private static final int PIECE_BYTES = 1 << 20;
@@ -33,10 +35,18 @@ final class CompactedFile implements Closeable {
 
     private final SegmentState first;
     private final int indexIntervalBytes;
-    private final FileHandle file;
+    private final FileSystem files;
+    private final Path path;
     private final SegmentIndex index;
     private final ByteBuf out = Unpooled.buffer();
     private final RecordBatch view = new RecordBatch();
+    /** Null until the first write. */
+    private FileHandle file;
+
+    private boolean required;
+    /** Bytes of output that came before it was required, and are gone. */
+    private long dropped;
+
     private long written;
     private long synced;
     private boolean hasRecords;
@@ -46,18 +56,32 @@ final class CompactedFile implements Closeable {
     private long runEnd;
     private int runTerm;
 
-    CompactedFile(FileSystem files, Path path, SegmentState first, int indexIntervalBytes) throws IOException {
+    CompactedFile(FileSystem files, Path path, SegmentState first, int indexIntervalBytes) {
         this.first = first;
         this.indexIntervalBytes = indexIntervalBytes;
         this.index = new SegmentIndex(first.baseOffset());
-        this.file = files.open(path, FileSystem.Access.WRITE);
-        file.truncate(0);
+        this.files = files;
+        this.path = path;
     }
 
     /** Where a segment's compacted file is until it takes the segment's place; no other compaction uses the same. */
     static Path path(Path directory, long baseOffset, long nowMs) {
         Path log = SegmentFiles.log(directory, baseOffset);
         return log.resolveSibling(log.getFileName() + "." + nowMs + SegmentFiles.CLEANED);
+    }
+
+    /** The output differs from the segment, so it must be written. */
+    void require() {
+        required = true;
+    }
+
+    boolean isRequired() {
+        return required;
+    }
+
+    /** Whether the output is required and its start is gone, so that the caller must start again with another file. */
+    boolean lacksStart() {
+        return required && dropped > 0;
     }
 
     /** A batch stays as it is. */
@@ -89,7 +113,8 @@ final class CompactedFile implements Closeable {
         purgedOffset = offset + 1;
     }
 
-    private void endRun() throws IOException {
+    /** Writes the empty batch for the batches that went last. */
+    void endRun() throws IOException {
         if (runStart != NO_RUN) {
             long start = runStart;
             runStart = NO_RUN;
@@ -103,7 +128,7 @@ final class CompactedFile implements Closeable {
         view.wrap(out, begin);
         if (!view.isRaftEntry()) {
             hasRecords |= view.recordCount() > 0;
-            int position = Math.toIntExact(written + begin);
+            int position = Math.toIntExact(dropped + written + begin);
             index.append(view.lastOffset(), position, view.latestTimestamp(), indexIntervalBytes);
         }
         if (out.writerIndex() >= PIECE_BYTES) {
@@ -112,6 +137,15 @@ final class CompactedFile implements Closeable {
     }
 
     private void writeOut() throws IOException {
+        if (!required) {
+            dropped += out.readableBytes();
+            out.clear();
+            return;
+        }
+        if (file == null) {
+            file = files.open(path, FileSystem.Access.WRITE);
+            file.truncate(0);
+        }
         if (out.isReadable()) {
             file.write(new ByteBuffer[] {out.nioBuffer()}, 1, written);
             written += out.readableBytes();
@@ -123,9 +157,13 @@ final class CompactedFile implements Closeable {
         }
     }
 
-    /** Bytes that the file has so far. */
+    /** Bytes of output so far. */
     long size() {
-        return written + out.readableBytes();
+        return dropped + written + out.readableBytes();
+    }
+
+    long bytesWritten() {
+        return written;
     }
 
     /**
@@ -143,14 +181,9 @@ final class CompactedFile implements Closeable {
         }
     }
 
-    /** Nothing more will come. */
-    void writeRest() throws IOException {
-        endRun();
+    /** Makes the file durable. It must be required, have its start, and have {@linkplain #endRun ended its run}. */
+    CompactedSegment finish(List<Long> replaced) throws IOException {
         writeOut();
-    }
-
-    /** Makes the file durable. */
-    CompactedSegment finish(Path path, List<Long> replaced) throws IOException {
         file.sync();
         SegmentState state = new SegmentState(
                 first.baseOffset(),
@@ -163,6 +196,8 @@ final class CompactedFile implements Closeable {
 
     @Override
     public void close() throws IOException {
-        file.close();
+        if (file != null) {
+            file.close();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.log.compact;
 
 import io.flotilla.log.index.AbortedSource;
 import io.flotilla.log.index.TermStart;
+import io.flotilla.log.model.HashSecret;
 import io.flotilla.log.snapshot.SegmentState;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +27,8 @@ import java.util.List;
  * @param retentionMs if segments are also deleted by age, that age, else -1
  * @param indexIntervalBytes one index entry about every so many bytes
  * @param keyMapBytes memory for the keys; what does not fit is for the next compaction
+ * @param secret for hashing the keys
+ * @param filtersKeys whether to keep keys that occur only once out of that memory, at the cost of reading the clean segments twice
  */
 public record CompactionPlan(
         Path directory,
@@ -42,7 +45,9 @@ public record CompactionPlan(
         int segmentBytes,
         long retentionMs,
         int indexIntervalBytes,
-        long keyMapBytes) {
+        long keyMapBytes,
+        HashSecret secret,
+        boolean filtersKeys) {
 
     /** A segment to be compacted, with the offset after its last record and the time that its age counts from. */
     public record Source(SegmentState state, long endOffset, long newestMs) {}

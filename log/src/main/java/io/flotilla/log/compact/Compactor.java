@@ -4,10 +4,7 @@ import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.segment.CompactedSegment;
 import io.flotilla.log.snapshot.SegmentState;
 import io.flotilla.wire.record.EmptyBatch;
-import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.RecordCursor;
-import io.netty.buffer.ByteBuf;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +15,7 @@ import java.util.List;
 /**
  * Compacts a log: keeps of each key the newest record ({@code cleanup.policy=compact}). It works in pieces, so that whoever drives it
  * can pause between them. First it reads the part that no compaction has looked at yet and notes the newest offset of each
- * key; then it writes all segments up to there anew, oldest first, without the records that newer ones have made obsolete. A
+ * key; then it rewrites the segments up to there that change, oldest first, without the records that newer ones have made obsolete. A
  * segment's file takes effect only when the log swaps it in.
  *
  * <p>There are no holes afterwards: batches that stay keep their offsets, their span and their term, and where some have gone
@@ -39,8 +36,9 @@ public final class Compactor implements Closeable {
          *
          * @param cleanedTo the keys of all records below this offset have been looked at
          * @param nextTombstone the tombstone below it that expires first
+         * @param callsForFilter whether the next compaction should {@linkplain CompactionPlan#filtersKeys filter keys}
          */
-        record Done(long cleanedTo, KeptTombstone nextTombstone) implements Progress {}
+        record Done(long cleanedTo, KeptTombstone nextTombstone, boolean callsForFilter) implements Progress {}
     }
 
     private static final Progress GOING = new Progress.Going();
@@ -48,15 +46,9 @@ public final class Compactor implements Closeable {
     private final FileSystem files;
     private final CompactionPlan plan;
     private final List<List<CompactionPlan.Source>> groups = new ArrayList<>();
-    private final KeyOffsets keys;
+    private final KeyScan keys;
     private final AbortedBatches aborted;
-    private final RecordCursor cursor = new RecordCursor();
-    private final List<CompactionPlan.Source> dirty;
-    private int dirtySegment;
-    /** All keys below this offset are in the map. */
-    private long mapEnd;
-
-    private boolean mapFull;
+    private int scannedSegments;
     private BatchCleaner cleaner;
 
     private int group;
@@ -67,7 +59,8 @@ public final class Compactor implements Closeable {
     /** The file written last; once it is swapped in it has another name. */
     private Path unfinished;
 
-    private boolean changed;
+    /** The cleaner has seen the batches below this offset in the group at hand, and changed none. */
+    private long unchangedTo;
 
     private long bytesRead;
     private long bytesWritten;
@@ -77,12 +70,7 @@ public final class Compactor implements Closeable {
         this.files = files;
         this.plan = plan;
         this.aborted = new AbortedBatches(plan.aborted());
-        this.mapEnd = plan.firstDirtyOffset();
-        this.dirty = plan.segments().stream()
-                .filter(segment -> segment.endOffset() > plan.firstDirtyOffset())
-                .toList();
-        long end = dirty.isEmpty() ? mapEnd : dirty.get(dirty.size() - 1).endOffset();
-        this.keys = new KeyOffsets(plan.keyMapBytes(), end - mapEnd);
+        this.keys = new KeyScan(plan, aborted);
     }
 
     /** The heap that the table of keys takes. */
@@ -108,12 +96,12 @@ public final class Compactor implements Closeable {
 
     private Progress work() throws IOException {
         while (cleaner == null) {
-            if (dirtySegment < dirty.size() && !mapFull) {
-                if (!readKeys(dirty.get(dirtySegment))) {
+            if (scannedSegments < keys.segments().size() && !keys.isFull()) {
+                if (!readKeys(keys.segments().get(scannedSegments))) {
                     return GOING;
                 }
             } else {
-                cleaner = new BatchCleaner(plan, keys, aborted, mapEnd);
+                cleaner = new BatchCleaner(plan, keys, aborted);
                 makeGroups();
             }
         }
@@ -126,7 +114,7 @@ public final class Compactor implements Closeable {
                 return finished;
             }
         }
-        return new Progress.Done(mapEnd, cleaner.nextTombstone());
+        return new Progress.Done(keys.end(), cleaner.nextTombstone(), cleaner.callsForFilter());
     }
 
     // ---- the keys
@@ -136,52 +124,17 @@ public final class Compactor implements Closeable {
         if (source == null) {
             source = open(segment);
         }
-        boolean done = source.run(this::addKeys);
-        if (done && !mapFull) {
-            mapEnd = Math.max(mapEnd, segment.endOffset());
-        }
-        if (done || mapFull) {
+        boolean done = source.run(this::addKeys) || keys.isFull();
+        if (done) {
             closeSource();
-            dirtySegment++;
-            return true;
+            scannedSegments++;
         }
-        return false;
+        return done;
     }
 
     private boolean addKeys(RecordBatch batch) {
-        boolean hasKeys = !batch.isControl() && !EmptyBatch.is(batch) && !aborted.contains(batch);
-        if (hasKeys && batch.nextOffset() > plan.firstDirtyOffset()) {
-            mapFull = !addKeysOf(batch);
-        }
-        if (!mapFull) {
-            mapEnd = Math.max(mapEnd, batch.nextOffset());
-        }
-        return !mapFull && spend(batch);
-    }
-
-    /** Whether there was room for all of them. */
-    private boolean addKeysOf(RecordBatch batch) {
-        ByteBuf body = null;
-        try {
-            body = BatchCleaner.decompress(batch);
-            return BatchCleaner.forEach(batch, body, cursor, this::addKey);
-        } catch (InvalidBatchException e) {
-            // It stays as it is, and with it those of its records whose keys are in the map by now.
-            return true;
-        } finally {
-            if (body != null) {
-                body.release();
-            }
-        }
-    }
-
-    private boolean addKey(RecordCursor record) {
-        boolean counts = record.hasKey() && record.offset() >= plan.firstDirtyOffset();
-        if (counts && !keys.put(record.key(), record.offset())) {
-            mapEnd = record.offset();
-            return false;
-        }
-        return true;
+        keys.add(batch);
+        return spend(batch) && !keys.isFull();
     }
 
     /** Whether to go on after this batch. */
@@ -199,7 +152,7 @@ public final class Compactor implements Closeable {
         long size = 0;
         long openPeriod = CompactionPlan.ANY_PERIOD;
         for (CompactionPlan.Source segment : plan.segments()) {
-            if (segment.state().baseOffset() >= mapEnd) {
+            if (segment.state().baseOffset() >= keys.end()) {
                 return;
             }
             size += segment.state().size();
@@ -223,17 +176,17 @@ public final class Compactor implements Closeable {
 
     private boolean cleanGroup(List<CompactionPlan.Source> members) throws IOException {
         if (target == null) {
-            SegmentState first = members.get(0).state();
-            unfinished = CompactedFile.path(plan.directory(), first.baseOffset(), plan.nowMs());
-            target = new CompactedFile(files, unfinished, first, plan.indexIntervalBytes());
-            changed = members.size() > 1;
-            member = 0;
+            beginFile(members, members.size() > 1);
         }
         for (; member < members.size(); member++) {
             if (source == null) {
                 source = open(members.get(member));
             }
             boolean done = source.run(this::cleanBatch);
+            if (target.lacksStart()) {
+                beginFile(members, true);
+                return false;
+            }
             if (!done) {
                 return false;
             }
@@ -248,16 +201,34 @@ public final class Compactor implements Closeable {
         return true;
     }
 
+    private void beginFile(List<CompactionPlan.Source> members, boolean required) throws IOException {
+        closeSource();
+        closeTarget();
+        SegmentState first = members.get(0).state();
+        unfinished = CompactedFile.path(plan.directory(), first.baseOffset(), plan.nowMs());
+        target = new CompactedFile(files, unfinished, first, plan.indexIntervalBytes());
+        if (required) {
+            target.require();
+        }
+        member = 0;
+    }
+
     private boolean cleanBatch(RecordBatch batch) {
         try {
-            changed |= cleaner.clean(batch, target);
+            // Empty batches go to the cleaner again, because it joins them.
+            if (batch.baseOffset() < unchangedTo && !EmptyBatch.is(batch)) {
+                target.keep(batch);
+            } else if (cleaner.clean(batch, target) && !target.isRequired()) {
+                target.require();
+                unchangedTo = batch.baseOffset();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return spend(batch);
+        return spend(batch) && !target.lacksStart();
     }
 
-    /** The segment to be swapped in, or null if the segments stay as they are. */
+    /** The segment to be swapped in; null if the segments stay as they are, or must be cleaned again. */
     private Progress finishGroup(List<CompactionPlan.Source> members) throws IOException {
         long before = members.get(0).state().size();
         if (members.size() > 1) {
@@ -265,37 +236,48 @@ public final class Compactor implements Closeable {
             // nothing stays of the others, so that they become part of the empty batch at the first one's end.
             target.splitRunAt(members.get(0).endOffset(), before);
         }
-        target.writeRest();
-        bytesWritten += target.size();
+        target.endRun();
         if (members.size() > 1 && target.size() == before) {
             discard();
             groups.set(group, members.subList(0, 1));
             groups.add(group + 1, members.subList(1, members.size()));
             return null;
         }
-        group++;
-        if (!changed && target.size() == before) {
+        if (!target.isRequired() && target.size() == before) {
+            group++;
             discard();
             return null;
         }
+        target.require();
+        if (target.lacksStart()) {
+            unchangedTo = members.get(0).endOffset();
+            closeHeld();
+            beginFile(members, true);
+            return null;
+        }
+        group++;
         List<Long> replaced =
                 members.stream().map(segment -> segment.state().baseOffset()).toList();
-        CompactedSegment compacted = target.finish(unfinished, replaced);
-        target.close();
-        target = null;
+        CompactedSegment compacted = target.finish(replaced);
+        closeTarget();
         return new Progress.Compacted(compacted);
     }
 
     /** The segments of the group stay as they are. */
     private void discard() throws IOException {
         closeHeld();
-        if (target != null) {
-            target.close();
-            target = null;
-        }
+        closeTarget();
         if (unfinished != null) {
             files.delete(unfinished);
             unfinished = null;
+        }
+    }
+
+    private void closeTarget() throws IOException {
+        if (target != null) {
+            bytesWritten += target.bytesWritten();
+            target.close();
+            target = null;
         }
     }
 
@@ -324,7 +306,7 @@ public final class Compactor implements Closeable {
 
     /** Bytes written so far. */
     public long bytesWritten() {
-        return bytesWritten + (target == null ? 0 : target.size());
+        return bytesWritten + (target == null ? 0 : target.bytesWritten());
     }
 
     /** Batches so far whose records cannot be read, and which therefore stay as they are. */

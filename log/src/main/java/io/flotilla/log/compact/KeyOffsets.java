@@ -1,14 +1,8 @@
 package io.flotilla.log.compact;
 
-import io.netty.buffer.ByteBuf;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-
 /**
- * The newest offset of each key of a part of a log, in memory of a fixed size: an open hash table of digests, as Kafka's
- * cleaner has it. Two keys whose digests are equal would count as one, so the digest is 128 bits of SHA-256: nobody knows how to
- * make two such keys, as one can for MD5. Not thread-safe.
+ * The newest offset of each key of a part of a log, in memory of a fixed size: an open hash table of {@linkplain KeyDigest
+ * digests}. Not thread-safe.
  */
 final class KeyOffsets {
     /** Bytes that a key takes. */
@@ -18,18 +12,15 @@ final class KeyOffsets {
     /** Fuller than this the table is slow. */
     private static final double MOST_LOAD = 0.75;
 
-    private static final long NONE = -1;
+    static final long NONE = -1;
+    static final long FULL = -2;
 
-    private final MessageDigest sha256;
-    private final byte[] digest = new byte[32];
-    private final ByteBuffer digestView = ByteBuffer.wrap(digest);
     /** For each slot: two halves of the digest, and the offset + 1; 0 where there is none. */
     private final long[] slots;
 
     private final int slotCount;
     private final int mostKeys;
     private int keys;
-    private int slot;
 
     /**
      * A table in no more than so many bytes, and no more than it takes for so many keys.
@@ -42,53 +33,36 @@ final class KeyOffsets {
         slotCount = (int) Math.min(wanted, room);
         mostKeys = Math.max(1, Math.min(slotCount - 1, (int) Math.ceil(slotCount * MOST_LOAD)));
         slots = new long[slotCount * ENTRY_LONGS];
-        try {
-            sha256 = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-256", e);
-        }
     }
 
-    /** Notes that a key has this offset, the largest so far; false if there is no room for another key. */
-    boolean put(ByteBuf key, long offset) {
-        find(key);
-        int at = slot * ENTRY_LONGS;
-        if (slots[at + 2] == 0) {
+    /** Notes that a key has this offset, the largest so far. Returns the one that it had, {@link #NONE}, or {@link #FULL} if the key does not fit. */
+    long put(KeyDigest key, long offset) {
+        int at = find(key);
+        long before = slots[at + 2] - 1;
+        if (before == NONE) {
             if (keys == mostKeys) {
-                return false;
+                return FULL;
             }
             keys++;
-            slots[at] = digestView.getLong(0);
-            slots[at + 1] = digestView.getLong(Long.BYTES);
+            slots[at] = key.high();
+            slots[at + 1] = key.low();
         }
         slots[at + 2] = offset + 1;
-        return true;
+        return before;
     }
 
-    /** The offset of a key, or -1. */
-    long get(ByteBuf key) {
-        find(key);
-        long found = slots[slot * ENTRY_LONGS + 2];
-        return found == 0 ? NONE : found - 1;
+    /** The offset of a key, or {@link #NONE}. */
+    long get(KeyDigest key) {
+        return slots[find(key) + 2] - 1;
     }
 
-    /** Sets {@link #slot} to the key's, or to the one where it belongs. */
-    private void find(ByteBuf key) {
-        for (ByteBuffer part : key.nioBuffers()) {
-            sha256.update(part);
+    /** Where in {@link #slots} the key is, or belongs. */
+    private int find(KeyDigest key) {
+        int at = key.slot(slotCount) * ENTRY_LONGS;
+        while (slots[at + 2] != 0 && (slots[at] != key.high() || slots[at + 1] != key.low())) {
+            at = at + ENTRY_LONGS == slots.length ? 0 : at + ENTRY_LONGS;
         }
-        try {
-            sha256.digest(digest, 0, digest.length);
-        } catch (java.security.DigestException e) {
-            throw new IllegalStateException("There is room for a digest", e);
-        }
-        long high = digestView.getLong(0);
-        long low = digestView.getLong(Long.BYTES);
-        slot = (int) Math.floorMod(high, (long) slotCount);
-        while (slots[slot * ENTRY_LONGS + 2] != 0
-                && (slots[slot * ENTRY_LONGS] != high || slots[slot * ENTRY_LONGS + 1] != low)) {
-            slot = slot + 1 == slotCount ? 0 : slot + 1;
-        }
+        return at;
     }
 
     long bytes() {

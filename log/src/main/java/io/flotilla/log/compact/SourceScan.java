@@ -43,7 +43,7 @@ final class SourceScan implements Closeable {
      */
     boolean run(Predicate<RecordBatch> visitor) throws IOException {
         boolean[] pause = {false};
-        String problem = scan.run(batch -> {
+        String problem = scan.resume(batch -> {
             if (pause[0]) {
                 return PAUSE;
             }

@@ -8,8 +8,10 @@ package io.flotilla.log.model;
  *     milliseconds
  * @param retentionMs {@code retention.ms} if the topic also deletes by age, else -1
  * @param keyMapBytes memory for the keys of one compaction, in bytes
+ * @param secret for hashing those keys
  */
-public record CompactionSettings(long minLagMs, long deleteRetentionMs, long retentionMs, long keyMapBytes) {
+public record CompactionSettings(
+        long minLagMs, long deleteRetentionMs, long retentionMs, long keyMapBytes, HashSecret secret) {
     public CompactionSettings {
         if (minLagMs < 0 || deleteRetentionMs < 0 || keyMapBytes < 0) {
             throw new IllegalArgumentException("Compaction setting out of range");

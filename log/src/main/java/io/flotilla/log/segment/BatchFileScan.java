@@ -21,7 +21,10 @@ public final class BatchFileScan {
     private final FileHandle file;
     private final long end;
     private final BatchCursor cursor = new BatchCursor();
+
+    /** Its readable bytes are those of the file from {@link #position} on. */
     private ByteBuf piece;
+
     private long position;
 
     /** Scans from a batch's position to the end of a range of the file. */
@@ -66,6 +69,12 @@ public final class BatchFileScan {
         return null;
     }
 
+    /** As {@link #run}, but first takes the batches that an earlier call read and left. The file must not have changed since. */
+    public String resume(Visitor visitor) throws IOException {
+        String problem = takeWhole(visitor);
+        return problem != null ? problem : run(visitor);
+    }
+
     private void fill() throws IOException {
         int length = (int) Math.min(piece.capacity(), end - position);
         piece.setIndex(0, file.read(piece.nioBuffer(0, length), position));
@@ -73,7 +82,7 @@ public final class BatchFileScan {
 
     /** Passes the whole batches of the piece; null if what stopped it may be the piece's end. */
     private String takeWhole(Visitor visitor) {
-        long start = position;
+        long start = position - piece.readerIndex();
         cursor.wrap(piece);
         while (true) {
             switch (cursor.next()) {
@@ -84,6 +93,7 @@ public final class BatchFileScan {
                         return problem;
                     }
                     position = start + cursor.position() + batch.sizeInBytes();
+                    piece.readerIndex((int) (position - start));
                 }
                 case END, TRUNCATED -> {
                     return null;

@@ -22,6 +22,7 @@ public final class CountingFiles extends WrappedFileSystem {
     public boolean warmsOnRead;
 
     public int reads;
+    public long bytesRead;
     /** Done after a file was opened, before the caller has it. */
     public Runnable afterOpen = () -> {};
 
@@ -57,7 +58,9 @@ public final class CountingFiles extends WrappedFileSystem {
         public int read(ByteBuffer target, long position) throws IOException {
             reads++;
             cold &= !warmsOnRead;
-            return handle.read(target, position);
+            int count = handle.read(target, position);
+            bytesRead += count;
+            return count;
         }
 
         @Override

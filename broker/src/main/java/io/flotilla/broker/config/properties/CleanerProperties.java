@@ -18,7 +18,7 @@ public final class CleanerProperties {
     public static final Property<Integer> THREADS = SECTION.integer("log.cleaner.threads")
             .range(1, 64)
             .byDefault("1")
-            .doc("Most partitions compacted at a time.");
+            .doc("Most partitions compacted at a time, plus one of an internal topic.");
 
     public static final Property<Long> BACKOFF_MS = SECTION.longInteger("log.cleaner.backoff.ms")
             .range(1, LONG_MAX)
@@ -30,6 +30,7 @@ public final class CleanerProperties {
             .range(1, LONG_MAX)
             .byDefault("9223372036854775807")
             .doc("Most bytes that compaction reads and writes in a second, all partitions together."
+                    + " If not set, 64 MiB for each disk, or more on a fast one."
                     + " It also [yields to producers](../internals/storage.md#sharing-the-disk) on a saturated disk.");
 
     public static final Property<Long> DEDUPE_BUFFER_BYTES = SECTION.longInteger("log.cleaner.dedupe.buffer.size")

@@ -20,7 +20,9 @@ import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.PartitionReaders;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.log.model.HashSecret;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -74,9 +76,12 @@ public final class MaintenanceComponent implements Component {
                 new Cleaner.Settings(
                         config.get(CleanerProperties.THREADS),
                         config.get(CleanerProperties.BACKOFF_MS),
-                        config.get(CleanerProperties.IO_BYTES_PER_SECOND),
+                        config.explicit(CleanerProperties.IO_BYTES_PER_SECOND) == null
+                                ? OptionalDouble.empty()
+                                : OptionalDouble.of(config.get(CleanerProperties.IO_BYTES_PER_SECOND)),
                         config.get(CleanerProperties.DEDUPE_BUFFER_BYTES),
-                        parts.memory().pool(Pool.CLEANER)),
+                        parts.memory().pool(Pool.CLEANER),
+                        HashSecret.of(environment.random().secretBytes(HashSecret.BYTES))),
                 metrics);
     }
 
