@@ -21,8 +21,8 @@ class ActionListTest {
     private static final String HARMLESS_COMMANDS = """
             # They only read.
             cluster health, cluster config get, cluster pids, cluster status, broker list, topic verify-remote, topic verify-table
-            topic describe, topic explain, topic list, schema list, schema get, schema check, group describe, group list, transaction describe
-            transaction list, client list, client subscription list, partition verify, partition explain, mirror check, mirror verify
+            topic describe, topic explain, topic list, schema list, schema get, schema check, group describe, group explain, group list
+            transaction describe, transaction list, client list, client subscription list, partition verify, partition explain, mirror check, mirror verify
             mirror list, mirror status, backup status, backup verify, user list, acl explain, acl list, quota list, export, log dump
             log verify, profile list, profile show, completion, debug bundle, version, help
             # They add records or topics, and commit only the offsets of what they have processed.
@@ -34,7 +34,7 @@ class ActionListTest {
             # They remove a replica only once the others have its records.
             cluster rebalance, cluster replicate, broker decommission, broker maintenance, partition move
             # They start or stop work. A promotion waits until nothing is missing, and a deleted link leaves its topics.
-            start, cluster stop, group resume, mirror pause, mirror resume, mirror promote, mirror delete
+            start, cluster stop, group resume, mirror pause, mirror resume, mirror promote, mirror delete, mirror end-trial
             # They change no record and no offset.
             group alter, schema compatibility, schema mode, client subscription create, client subscription delete, user import
             user create, user delete, acl create, acl delete, quota create, quota delete, profile create, profile delete, profile login
