@@ -57,7 +57,7 @@ final class CompactionWorkload {
 
     CompactionWorkload(long seed) {
         random = Seeds.random(seed);
-        keyMapBytes = random.nextInt(3) == 0 ? 240 : 1 << 20;
+        keyMapBytes = random.nextInt(3) == 0 ? 256 : 1 << 20;
         open();
     }
 
