@@ -5,18 +5,18 @@ import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /**
  * The incremental fetch sessions of this broker (KIP-227), limited by their memory pool and by a number of slots. A new
- * one evicts the least recently used ones, if they have been idle for long enough. Thread-safe.
+ * one evicts others that have been idle for long enough. Thread-safe.
  *
  * <p>A client without a session names much the same partitions each time, so its connection gets an implicit one. That only saves
  * work: the client does not know of it, and it gives way to real sessions.
@@ -36,6 +36,9 @@ public final class FetchSessions {
 
     /** More than one, so that abandoned sessions dwindle; few, so that no request pays for many. */
     private static final int ABANDONED_PER_NEW_SESSION = 2;
+
+    /** How many sessions one eviction compares. An exact order would cost every fetch a lock that all loops share. */
+    private static final int EVICTION_SAMPLE = 8;
 
     /** What a request is to be answered from. */
     sealed interface Opened {
@@ -61,9 +64,10 @@ public final class FetchSessions {
     private final MemoryPool heap;
     private final Clock clock;
 
-    /** Least recently used first. */
-    private final Map<Integer, FetchSession> sessions =
-            Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true));
+    private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
+
+    /** The sessions' ids, in the order in which eviction examines them. It drops those of ended sessions faster than new ones come. */
+    private final Queue<Integer> candidates = new ConcurrentLinkedQueue<>();
 
     private final Map<Long, FetchSession> implicitByConnection = new ConcurrentHashMap<>();
     private final AtomicInteger nextId;
@@ -130,6 +134,7 @@ public final class FetchSessions {
         List<SessionPartition> named = session.replace(request);
         if (session.charge(heap)) {
             sessions.put(session.id(), session);
+            candidates.add(session.id());
         } else {
             session.release(heap);
         }
@@ -202,11 +207,18 @@ public final class FetchSessions {
         return true;
     }
 
-    /** Returns false if the least recently used session has not been idle for longer than this. */
+    /** Evicts the least recently used of the next few candidates. Returns false if it has not been idle for longer than this. */
     private boolean evictOldest(long idleNanos) {
-        FetchSession oldest;
-        synchronized (sessions) {
-            oldest = sessions.isEmpty() ? null : sessions.values().iterator().next();
+        FetchSession oldest = null;
+        for (int i = 0; i < EVICTION_SAMPLE; i++) {
+            Integer id = candidates.poll();
+            FetchSession session = id == null ? null : sessions.get(id);
+            if (session != null) {
+                candidates.add(id);
+                if (oldest == null || session.lastUsedNanos() - oldest.lastUsedNanos() < 0) {
+                    oldest = session;
+                }
+            }
         }
         if (oldest == null || clock.nanoTime() - oldest.lastUsedNanos() <= idleNanos) {
             return false;
