@@ -94,7 +94,7 @@ public final class MirrorCommand implements Runnable {
             description = "Stay here: stop the warnings that Kafka falls behind after `return --follow`.")
     void endTrial(@Mixin BootstrapOption cluster, @Parameters(paramLabel = "NAME", description = LINK) String name) {
         alter(cluster, name, Action.END_TRIAL);
-        out().println("Ended the trial of link " + name + ". Stop `mirror return --follow` if it still runs.");
+        out().println("Link " + name + " has no trial now. Stop `mirror return --follow` if it still runs.");
     }
 
     @Command(
