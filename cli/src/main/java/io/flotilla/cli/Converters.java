@@ -31,8 +31,8 @@ final class Converters {
         argumentTypes(root).filter(Class::isEnum).distinct().forEach(type -> addEnum(root, type));
         root.registerConverter(ProduceCommand.Acks.class, ProduceCommand.Acks::of)
                 .registerConverter(Partitioning.class, name -> Partitioning.named(name)
-                        .orElseThrow(
-                                () -> new TypeConversionException("'" + name + "' is neither java nor librdkafka")))
+                        .orElseThrow(() -> new TypeConversionException(
+                                "'" + name + "' is not allowed; use one of java, librdkafka")))
                 .registerConverter(PartitionName.class, PartitionName::of)
                 .registerConverter(Instant.class, new TimeArgument(TimeArgument.LOCAL));
     }
