@@ -47,10 +47,6 @@ public final class QueueOracle {
     public void check() {
         world.after(INTERVAL, this::check);
         if (broker.isRunning()) {
-            if (broker.id() == 1 && world.now() > 7_700_000_000L && world.now() / INTERVAL % 10 == 0)
-                for (var d : broker.broker().replicas().directories().opened())
-                    System.out.println("DBG " + world.now() / 1000000 + " " + d.path() + " q=" + d.queuedBytes()
-                            + " rounds=" + d.flushRounds() + " " + d.load());
             checkFollowers();
             graceNanos = diskWorks() ? Math.max(0, graceNanos - INTERVAL) : graceNanos + INTERVAL / 2;
             waits = graceNanos == 0 ? checkWaits() : Map.of();

@@ -86,7 +86,6 @@ public final class SimDisk {
      */
     public void setSpeed(long bytesPerSecond, long latencyNanos) {
         bandwidth = new Bandwidth(world, bytesPerSecond);
-        System.out.println("DBG speed " + bytesPerSecond + " " + latencyNanos);
         syncNanos = latencyNanos;
     }
 
@@ -95,8 +94,6 @@ public final class SimDisk {
     }
 
     void afterSync(long bytes, Runnable done) {
-        if (bytes > 100000 && world.now() > 7_700_000_000L)
-            System.out.println("DBG sync " + world.now() / 1000000 + " " + hashCode() + " " + bytes);
         bandwidth.transfer(bytes, () -> world.after((long) (syncNanos * random.nextDouble(0.9, 1.1)), done));
     }
 
