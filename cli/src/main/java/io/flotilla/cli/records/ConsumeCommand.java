@@ -207,6 +207,10 @@ public final class ConsumeCommand implements Runnable {
                 readInGroup(new GroupMember(
                         client, group, topics, isolation, partitions -> starts(client, partitions), this::warn));
             } else if (share != null) {
+                if (json) {
+                    warn("a share group's aborted records are not marked, so `produce --json` makes them valid;"
+                            + " the group setting share.isolation.level=read_committed skips them");
+                }
                 readInGroup(new ShareMember(client, share, topics, this::wanted, this::warn));
             } else {
                 readAlone(client);
