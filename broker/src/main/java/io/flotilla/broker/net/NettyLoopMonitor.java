@@ -11,6 +11,7 @@ import io.flotilla.broker.metrics.Timing;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ThreadProperties;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -38,6 +39,9 @@ final class NettyLoopMonitor implements AutoCloseable {
     private static final long WARN_MS = 1_000;
 
     private static final int MAX_FRAMES = 8;
+
+    /** Looking it up costs more than the rest of a poll. */
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flotilla-monitor", true));
@@ -167,7 +171,7 @@ final class NettyLoopMonitor implements AutoCloseable {
         }
 
         private long cpuNanos() {
-            return ManagementFactory.getThreadMXBean().getThreadCpuTime(loopThread.id());
+            return THREADS.getThreadCpuTime(loopThread.id());
         }
     }
 }

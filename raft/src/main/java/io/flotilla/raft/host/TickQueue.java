@@ -1,6 +1,7 @@
 package io.flotilla.raft.host;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -76,14 +77,14 @@ final class TickQueue {
     /** Ticks the groups whose turn it is, internal ones first. A group that needs another tick adds itself again. */
     void tick(ElectionSlots elections) {
         // All are taken first, for a tick can move its group to another set.
-        List<List<RaftGroup>> due = new ArrayList<>(queues.size());
-        queues.forEach(queue -> due.add(oldest(queue)));
-        for (List<RaftGroup> groups : due) {
-            for (RaftGroup group : groups) {
-                if (!group.waitsForLeader() || elections.isFree(group.options().internal() || group.isInUse())) {
-                    remove(group);
-                    group.tick();
-                }
+        List<RaftGroup> due = new ArrayList<>();
+        for (int i = 0; i < queues.size(); i++) {
+            addOldest(queues.get(i), due);
+        }
+        for (RaftGroup group : due) {
+            if (!group.waitsForLeader() || elections.isFree(group.options().internal() || group.isInUse())) {
+                remove(group);
+                group.tick();
             }
         }
     }
@@ -102,9 +103,10 @@ final class TickQueue {
         }
     }
 
-    private static List<RaftGroup> oldest(Set<RaftGroup> groups) {
-        return groups.isEmpty()
-                ? List.of()
-                : groups.stream().limit(TICKS_PER_TURN).toList();
+    private static void addOldest(Set<RaftGroup> queue, List<RaftGroup> due) {
+        Iterator<RaftGroup> groups = queue.iterator();
+        for (int left = Math.min(queue.size(), TICKS_PER_TURN); left > 0; left--) {
+            due.add(groups.next());
+        }
     }
 }
