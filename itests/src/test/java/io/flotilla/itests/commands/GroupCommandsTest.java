@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.PollingMember;
 import io.flotilla.itests.harness.SharedCluster;
 import io.flotilla.itests.harness.TestDirectory;
@@ -156,7 +157,10 @@ final class GroupCommandsTest {
         createWithRecords("cli-queue");
         cli.out("group seek cli-queue --create share --topic cli-queue --to-start");
 
-        assertThat(cli.out("consume cli-queue --share cli-queue -n 1")).isEqualTo("a\n");
+        Command.Result plain =
+                cli.run("consume cli-queue --share cli-queue -n 1").orFail();
+        assertThat(plain.output()).isEqualTo("a\n");
+        assertThat(plain.errors()).doesNotContain("aborted records");
         assertThat(cli.out("group describe cli-queue"))
                 .contains("members 0  type share")
                 .containsPattern("cli-queue +0 +1 +3 +2 +0\n");
@@ -164,7 +168,10 @@ final class GroupCommandsTest {
         assertThat(cli.out("group list --lag --type share")).containsPattern("cli-queue +Empty +share +share +0 +0\n");
 
         cli.out("group seek cli-queue --to-offset 2");
-        assertThat(cli.out("consume cli-queue --share cli-queue -n 1")).isEqualTo("c\n");
+        Command.Result json =
+                cli.run("consume cli-queue --share cli-queue -n 1 --json").orFail();
+        assertThat(json.lines()).singleElement().asString().contains("\"value\": \"c\"");
+        assertThat(json.errors()).contains("aborted records are not marked", "share.isolation.level=read_committed");
         assertThat(cli.failure("group seek cli-queue --create consumer -t cli-queue --to-end"))
                 .contains("exists as a share group");
         cli.out("group delete cli-queue");
