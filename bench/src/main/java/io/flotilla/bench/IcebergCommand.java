@@ -4,6 +4,7 @@ import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.Lake;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.TableExport;
+import io.flotilla.bench.load.TableExport.Figures;
 import io.flotilla.bench.report.DocPage;
 import io.flotilla.bench.report.Rows;
 import io.flotilla.cli.options.CommandException;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -34,6 +36,9 @@ import picocli.CommandLine.Spec;
 public final class IcebergCommand implements Callable<Integer> {
     /** Three replicas and four tables, at scale 1. */
     private static final double MAX_GB = 5;
+
+    private static final String UNSETTLED =
+            "This run does not wait for the JVMs to settle, so take no ratio from its figures.";
 
     @Spec
     private CommandSpec spec;
@@ -61,51 +66,42 @@ public final class IcebergCommand implements Callable<Integer> {
     private Rows measure(Session session, SystemUnderTest system) throws IOException {
         session.progress("starting SeaweedFS and three brokers");
         Lake lake = Lake.start(session.programs());
-        try (BenchCluster cluster = session.start(system, lake.brokerProperties());
+        try (BenchCluster cluster = session.startBeside(system, lake.brokerProperties());
                 TableExport workload = new TableExport(session.target(cluster), lake)) {
             session.progress("filling the topic");
             workload.fill();
             session.progress("exporting with iceberg.mode=schema");
-            TableExport.Figures ours = workload.withBrokers();
-            session.progress(
-                    "the brokers took %.1f us of CPU per row, and %.1f when warm",
-                    ours.cold().cpuSecondsPerRow() * 1e6, ours.warm().cpuSecondsPerRow() * 1e6);
+            Figures ours = workload.withBrokers();
             session.progress("producing without a table");
             double baseline = workload.produceSteadily();
             session.progress("exporting with the Connect sink");
-            TableExport.Figures sink = workload.withSink(common.heap());
-            return new Rows(
-                    List.of("figure", "brokers", "Connect sink", "brokers / sink"),
-                    List.of(
-                            row(
-                                    "thousand_rows_s",
-                                    ours.cold().rowsPerSecond() / 1e3,
-                                    sink.cold().rowsPerSecond() / 1e3),
-                            row(
-                                    "cpu_us_per_row",
-                                    ours.cold().cpuSecondsPerRow() * 1e6,
-                                    sink.cold().cpuSecondsPerRow() * 1e6),
-                            row(
-                                    "warm_thousand_rows_s",
-                                    ours.warm().rowsPerSecond() / 1e3,
-                                    sink.warm().rowsPerSecond() / 1e3),
-                            row(
-                                    "warm_cpu_us_per_row",
-                                    ours.warm().cpuSecondsPerRow() * 1e6,
-                                    sink.warm().cpuSecondsPerRow() * 1e6),
-                            row("max_delay_in_intervals", ours.maxDelayIntervals(), sink.maxDelayIntervals()),
-                            row("produce_p99_ms", ours.produceP99Ms(), sink.produceP99Ms()),
-                            row(
-                                    "produce_p99_vs_no_table",
-                                    ours.produceP99Ms() / baseline,
-                                    sink.produceP99Ms() / baseline)));
+            Figures sink = workload.withSink(common.heap());
+            return table(ours, sink, baseline);
         } catch (ExecutionException e) {
             throw new CommandException("the producer failed: " + e.getMessage());
         }
     }
 
+    private static Rows table(Figures ours, Figures sink, double baselineP99Ms) {
+        List<Figures> both = List.of(ours, sink);
+        return new Rows(
+                List.of("figure", "brokers", "Connect sink"),
+                List.of(
+                        List.of("rows", Long.toString(ours.rows()), Long.toString(sink.rows())),
+                        row("first_thousand_rows_s", both, side -> side.first().rowsPerSecond() / 1e3),
+                        row("first_cpu_us_per_row", both, side -> side.first().cpuSecondsPerRow() * 1e6),
+                        row(
+                                "second_thousand_rows_s",
+                                both,
+                                side -> side.second().rowsPerSecond() / 1e3),
+                        row("second_cpu_us_per_row", both, side -> side.second().cpuSecondsPerRow() * 1e6),
+                        row("max_delay_in_intervals", both, Figures::maxDelayIntervals),
+                        row("produce_p99_ms", both, Figures::produceP99Ms),
+                        row("produce_p99_ms_without_table", both, side -> baselineP99Ms)));
+    }
+
     private void report(Session session, Rows table) throws IOException {
-        spec.commandLine().getOut().println(table.text());
+        spec.commandLine().getOut().println(table.text() + "\n" + UNSETTLED);
         spec.commandLine().getOut().flush();
         Optional<Path> docs = common.docs(session.installation().home());
         if (docs.isPresent()) {
@@ -113,15 +109,15 @@ public final class IcebergCommand implements Callable<Integer> {
                     docs.get(),
                     "iceberg",
                     "Measured on " + session.machine().text() + ".\n\n```\nbin/flotilla bench iceberg " + common.text()
-                            + "\n```\n\n" + table.markdown());
+                            + "\n```\n\n" + table.markdown() + "\n" + UNSETTLED);
             session.progress("the table is in %s", docs.get());
         }
     }
 
-    private static List<String> row(String figure, double ours, double sink) {
+    private static List<String> row(String name, List<Figures> sides, ToDoubleFunction<Figures> figure) {
         return Stream.concat(
-                        Stream.of(figure),
-                        Stream.of(ours, sink, ours / sink).map(number -> String.format(Locale.ROOT, "%.2f", number)))
+                        Stream.of(name),
+                        sides.stream().map(side -> String.format(Locale.ROOT, "%.2f", figure.applyAsDouble(side))))
                 .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.bench.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
@@ -34,9 +35,18 @@ public final class Lake {
             "filer.port",
             "filer.port.grpc");
     private static final String CREDENTIAL = "benchmark";
+    private static final String TABLES = "namespaces/flotilla/tables";
     private static final int TIMEOUT_MS = 60_000;
     private static final int POLL_MS = 200;
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** The registries and Connect bind their ports late. At 127.0.0.1, a broker might have taken them by then. */
+    private static final String LATE_NETWORK = "127.0.1.";
+
+    private static final String CONNECT_HOST = LATE_NETWORK + 1;
+
+    /** A table's rows, and those among them whose record the brokers could not decode. */
+    public record Counts(long rows, long errorRows) {}
 
     private final Programs programs;
     private final Path directory;
@@ -55,15 +65,31 @@ public final class Lake {
     }
 
     public String brokerProperties() {
-        return catalogProperties() + "iceberg.commit.interval.ms=" + COMMIT_INTERVAL_MS
-                + "\nschema.registry.listener=127.0.0.{broker}:" + ports.get(PORT_OPTIONS.size()) + "\n";
+        return catalogProperties() + "iceberg.commit.interval.ms=" + COMMIT_INTERVAL_MS + "\nschema.registry.listener="
+                + LATE_NETWORK + "{broker}:" + registryPort() + "\n";
+    }
+
+    /** The schema registry of broker 1. */
+    public String registryUrl() {
+        return "http://" + LATE_NETWORK + "1:" + registryPort();
+    }
+
+    /**
+     * Creates a table for the sink. Its tasks would each create one: SeaweedFS accepts them all, and the sink then drops the rows of all
+     * but the last.
+     *
+     * @param schema as the REST catalog takes it
+     */
+    public void createTable(String table, String schema) throws IOException {
+        HttpURLConnection create = open("127.0.0.1", port("s3.port.iceberg"), "/v1/" + TABLES);
+        send(create, "POST", Map.of("name", table, "schema", JSON.readTree(schema)));
     }
 
     /** Starts a Connect worker whose sink copies a topic of JSON to a table. */
     public Process startSink(String heap, String bootstrap, String topic, String table) throws IOException {
         Path worker = Files.writeString(directory.resolve("worker.properties"), """
                 bootstrap.servers=%s
-                listeners=http://127.0.0.1:%d
+                listeners=http://%s:%d
                 offset.storage.file.filename=%s
                 plugin.discovery=service_load
                 key.converter=org.apache.kafka.connect.converters.ByteArrayConverter
@@ -74,7 +100,7 @@ public final class Lake {
                 offset.flush.interval.ms=500
                 consumer.max.poll.records=5000
                 """.formatted(
-                        bootstrap, connectPort(), directory.resolve("offsets")));
+                        bootstrap, CONNECT_HOST, connectPort(), directory.resolve("offsets")));
         Path sink = Files.writeString(directory.resolve("sink.properties"), sinkProperties(bootstrap, topic, table));
         return programs.startConnect(
                 "iceberg-sink", "org.apache.kafka.connect.cli.ConnectStandalone", heap, worker, sink);
@@ -84,23 +110,37 @@ public final class Lake {
     public void replaceSink(String bootstrap, String topic, String oldTable, String table) throws IOException {
         Properties sink = new Properties();
         sink.load(new StringReader(sinkProperties(bootstrap, topic, table)));
-        connector("DELETE", oldTable).getInputStream().close();
-        HttpURLConnection create = connector("PUT", table + "/config");
-        create.setDoOutput(true);
-        JSON.writeValue(create.getOutputStream(), sink);
-        create.getInputStream().close();
+        HttpURLConnection delete = connector(oldTable);
+        delete.setRequestMethod("DELETE");
+        delete.getInputStream().close();
+        send(connector(table + "/config"), "PUT", sink);
     }
 
-    /** Returns how many rows a table has; -1 while the catalog does not return it. */
-    public long rows(String table) {
-        try (InputStream in = get("namespaces/flotilla/tables/" + table)) {
-            return JSON.readTree(in).findValuesAsText("total-records").stream()
-                    .mapToLong(Long::parseLong)
-                    .max()
-                    .orElse(0);
+    /** Whether the worker runs a task of the sink for this table. */
+    public boolean sinkRuns(String table) {
+        try (InputStream in = connector(table + "/status").getInputStream()) {
+            return JSON.readTree(in).path("tasks").findValuesAsText("state").contains("RUNNING");
         } catch (IOException e) {
-            return -1;
+            return false;
         }
+    }
+
+    /** The rows are -1 while the catalog does not return the table. */
+    public Counts counts(String table) {
+        try (InputStream in = get(TABLES + "/" + table)) {
+            JsonNode metadata = JSON.readTree(in);
+            return new Counts(highest(metadata, "total-records"), highest(metadata, "flotilla.error-rows"));
+        } catch (IOException e) {
+            return new Counts(-1, 0);
+        }
+    }
+
+    /** Each snapshot has the totals up to its commit. */
+    private static long highest(JsonNode metadata, String total) {
+        return metadata.findValuesAsText(total).stream()
+                .mapToLong(Long::parseLong)
+                .max()
+                .orElse(0);
     }
 
     /** Waits between two requests to the catalog. */
@@ -116,8 +156,9 @@ public final class Lake {
                 topics=%s
                 name=%s
                 iceberg.tables=flotilla.%<s
-                iceberg.tables.auto-create-enabled=true
                 iceberg.kafka.bootstrap.servers=%s
+                # A coordinator that joins late must not miss the files that tasks have reported.
+                iceberg.kafka.auto.offset.reset=earliest
                 iceberg.control.commit.interval-ms=%d
                 iceberg.control.commit.timeout-ms=%<d
                 iceberg.catalog.type=rest
@@ -126,11 +167,16 @@ public final class Lake {
                 """.formatted(tasks, topic, table, bootstrap, COMMIT_INTERVAL_MS);
     }
 
-    private HttpURLConnection connector(String method, String path) throws IOException {
-        HttpURLConnection connection = open(connectPort(), "/connectors/" + path);
+    private HttpURLConnection connector(String path) throws IOException {
+        return open(CONNECT_HOST, connectPort(), "/connectors/" + path);
+    }
+
+    private static void send(HttpURLConnection connection, String method, Object body) throws IOException {
         connection.setRequestMethod(method);
         connection.setRequestProperty("Content-Type", "application/json");
-        return connection;
+        connection.setDoOutput(true);
+        JSON.writeValue(connection.getOutputStream(), body);
+        connection.getInputStream().close();
     }
 
     private String catalogProperties() {
@@ -185,14 +231,18 @@ public final class Lake {
     }
 
     private InputStream get(String path) throws IOException {
-        return open(port("s3.port.iceberg"), "/v1/" + path).getInputStream();
+        return open("127.0.0.1", port("s3.port.iceberg"), "/v1/" + path).getInputStream();
     }
 
-    private static HttpURLConnection open(int port, String path) throws IOException {
+    private static HttpURLConnection open(String host, int port, String path) throws IOException {
         var connection = (HttpURLConnection)
-                URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+                URI.create("http://" + host + ":" + port + path).toURL().openConnection();
         connection.setReadTimeout(TIMEOUT_MS);
         return connection;
+    }
+
+    private int registryPort() {
+        return ports.get(PORT_OPTIONS.size());
     }
 
     private int connectPort() {

@@ -21,7 +21,7 @@ import java.util.function.DoubleSupplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.NullMarked;
 
-/** Copies a full topic of JSON orders to an Iceberg table to warm up the JVMs, then to a second table, and then a steady load. */
+/** Copies a full topic of JSON orders to an Iceberg table, then to a second one, which also gets a steady load. Checks each table's row count. */
 @NullMarked
 public final class TableExport implements AutoCloseable {
     private static final String TOPIC = "orders";
@@ -34,14 +34,28 @@ public final class TableExport implements AutoCloseable {
               "price": {"type": "number"}, "paid": {"type": "boolean"}, "items": {"type": "array", "items": {"type": "integer"}},
               "address": {"type": "object", "properties": {"city": {"type": "string"}, "street": {"type": "string"}}}}}
             """;
+    /** The same as the columns of the sink's tables. */
+    private static final String COLUMNS = """
+            {"type": "struct", "schema-id": 0, "fields": [
+              {"id": 1, "name": "id", "required": false, "type": "long"},
+              {"id": 2, "name": "session", "required": false, "type": "string"},
+              {"id": 3, "name": "customer", "required": false, "type": "string"},
+              {"id": 4, "name": "price", "required": false, "type": "double"},
+              {"id": 5, "name": "paid", "required": false, "type": "boolean"},
+              {"id": 6, "name": "items", "required": false, "type":
+                {"type": "list", "element-id": 8, "element-required": false, "element": "long"}},
+              {"id": 7, "name": "address", "required": false, "type": {"type": "struct", "fields": [
+                {"id": 9, "name": "city", "required": false, "type": "string"},
+                {"id": 10, "name": "street", "required": false, "type": "string"}]}}]}
+            """;
     /** The id of a new registry's first schema. In a header, it leaves the value plain JSON, which Connect can read. */
     private static final byte[] SCHEMA_ID = new SchemaId.Id(1).frame(new byte[0]);
 
     /** One copy of the full topic. */
     public record Copy(double rowsPerSecond, double cpuSecondsPerRow) {}
 
-    /** The last two are of the steady load. */
-    public record Figures(Copy cold, Copy warm, double maxDelayIntervals, double produceP99Ms) {}
+    /** The last three are of the second table and its steady load. */
+    public record Figures(Copy first, Copy second, long rows, double maxDelayIntervals, double produceP99Ms) {}
 
     private final Target target;
     private final Lake lake;
@@ -61,22 +75,16 @@ public final class TableExport implements AutoCloseable {
     public void fill() throws IOException, ExecutionException {
         target.cluster().createTopic(TOPIC, PARTITIONS);
         Path schema = Files.writeString(target.programs().directory().resolve("order.json"), SCHEMA);
-        flotilla(
-                "schema",
-                "register",
-                TOPIC + "-value",
-                schema,
-                "-b",
-                target.cluster().bootstrap());
+        flotilla("schema", "register", TOPIC + "-value", schema, "--registry", lake.registryUrl());
         producer.send((int) target.scaled(4_000_000, 20_000), 1);
         produceSteadily();
     }
 
     public Figures withBrokers() throws IOException, ExecutionException {
         set("iceberg.mode=schema");
-        Copy cold = awaitCopy(TOPIC, target.cluster()::cpuSeconds);
-        set("iceberg.table=warm");
-        Figures figures = measure(cold, "warm", target.cluster()::cpuSeconds);
+        Copy first = awaitCopy(TOPIC, target.cluster()::cpuSeconds);
+        set("iceberg.table=second");
+        Figures figures = measure(first, "second", target.cluster()::cpuSeconds);
         set("iceberg.mode=off");
         return figures;
     }
@@ -84,12 +92,16 @@ public final class TableExport implements AutoCloseable {
     /** Runs a Connect worker with a heap such as {@code 1g}. */
     public Figures withSink(String heap) throws IOException, ExecutionException {
         target.cluster().createTopic("control-iceberg", 1);
+        lake.createTable("sink", COLUMNS);
+        lake.createTable("second_sink", COLUMNS);
         Process worker = lake.startSink(heap, target.cluster().bootstrap(), TOPIC, "sink");
         try {
             DoubleSupplier cpuSeconds = () -> target.cluster().cpuSeconds() + ProcessFigures.cpuSeconds(worker.pid());
-            Copy cold = awaitCopy("sink", cpuSeconds);
-            lake.replaceSink(target.cluster().bootstrap(), TOPIC, "sink", "warm_sink");
-            return measure(cold, "warm_sink", cpuSeconds);
+            awaitSink("sink");
+            Copy first = awaitCopy("sink", cpuSeconds);
+            lake.replaceSink(target.cluster().bootstrap(), TOPIC, "sink", "second_sink");
+            awaitSink("second_sink");
+            return measure(first, "second_sink", cpuSeconds);
         } finally {
             worker.destroyForcibly().onExit().join();
         }
@@ -106,23 +118,45 @@ public final class TableExport implements AutoCloseable {
         producer.close();
     }
 
+    /** A copy's time leaves out the worker's start. */
+    private void awaitSink(String table) {
+        for (Stopwatch clock = new Stopwatch(); !lake.sinkRuns(table); Lake.pause()) {
+            if (clock.seconds() > STALL_SECONDS) {
+                throw new CommandException("the Connect sink did not start within " + STALL_SECONDS + " s");
+            }
+        }
+    }
+
     private Copy awaitCopy(String table, DoubleSupplier cpuSeconds) {
-        // The time counts from the table's creation, and so leaves out the worker's start.
+        // The time counts only once the table exists.
         long rows = awaitMoreRows(table, -1);
         Stopwatch clock = new Stopwatch();
         double cpuBefore = cpuSeconds.getAsDouble();
         while (rows < records) {
             rows = awaitMoreRows(table, rows);
         }
-        return new Copy(records / clock.seconds(), (cpuSeconds.getAsDouble() - cpuBefore) / records);
+        Copy copy = new Copy(records / clock.seconds(), (cpuSeconds.getAsDouble() - cpuBefore) / records);
+        checkedRows(table);
+        return copy;
     }
 
-    private Figures measure(Copy cold, String table, DoubleSupplier cpuSeconds) throws ExecutionException {
-        Copy warm = awaitCopy(table, cpuSeconds);
+    /** Returns the table's row count, and fails unless each record has become one decoded row. */
+    private long checkedRows(String table) {
+        Lake.Counts counts = lake.counts(table);
+        if (counts.rows() != records || counts.errorRows() > 0) {
+            throw new CommandException("the table " + table + " has " + counts.rows() + " rows for " + records
+                    + " records, and " + counts.errorRows() + " are error rows");
+        }
+        return counts.rows();
+    }
+
+    private Figures measure(Copy first, String table, DoubleSupplier cpuSeconds) throws ExecutionException {
+        Copy second = awaitCopy(table, cpuSeconds);
         long backlog = records;
         CompletableFuture<Double> delay = CompletableFuture.supplyAsync(() -> maxDelaySeconds(table, backlog));
         double p99 = produceSteadily();
-        return new Figures(cold, warm, delay.join() * 1_000 / Lake.COMMIT_INTERVAL_MS, p99);
+        double maxDelayIntervals = delay.join() * 1_000 / Lake.COMMIT_INTERVAL_MS;
+        return new Figures(first, second, checkedRows(table), maxDelayIntervals, p99);
     }
 
     /** At each commit, the first record that was missing before has waited longest. */
@@ -139,7 +173,7 @@ public final class TableExport implements AutoCloseable {
 
     private long awaitMoreRows(String table, long known) {
         for (Stopwatch clock = new Stopwatch(); clock.seconds() < STALL_SECONDS; Lake.pause()) {
-            long rows = lake.rows(table);
+            long rows = lake.counts(table).rows();
             if (rows > known) {
                 return rows;
             }
