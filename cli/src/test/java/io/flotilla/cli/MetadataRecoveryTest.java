@@ -136,7 +136,8 @@ class MetadataRecoveryTest extends CommandFixture {
 
         run("partition", "recover", "--all", "-b", address);
         assertThat(out())
-                .contains("__cluster_metadata-0", "Kept: all records", "Lost: the configuration", "Nothing was done");
+                .contains("__cluster_metadata-0", "Kept: all records", "Lost: the configuration", "Nothing was done")
+                .contains("all users, ACLs and quotas");
         assertThat(err()).contains("warning: In cluster ", "Partition __cluster_metadata-0 loses");
         assertThat(broker.ready()).isNotDone();
 

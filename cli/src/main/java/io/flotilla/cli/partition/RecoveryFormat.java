@@ -97,10 +97,10 @@ final class RecoveryFormat {
         }
         out.printf("  Re-created: on broker %d, with the topics whose logs it has.%n", broker);
         out.println("  Kept: all records of these topics, and the offsets that groups have committed.");
-        out.println(
-                "  Lost: the configuration of topics and brokers. The topics delete nothing until their cleanup.policy, retention.ms and"
-                        + " retention.bytes are set again. The remains of the old metadata are kept in a directory that ends"
-                        + " in -stray.");
+        out.println("  Lost: the configuration of topics and brokers, and all users, ACLs and quotas."
+                + " The topics delete nothing until their cleanup.policy, retention.ms and"
+                + " retention.bytes are set again. The remains of the old metadata are kept in a directory that ends"
+                + " in -stray.");
         out.println(
                 "  Refused while other brokers of the cluster are running, because they have a copy: inspect one of them with -b.");
         out.println();
