@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,9 +33,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Compare Flotilla with Apache Kafka on this machine.",
             "",
-            "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory. The systems take turns."
+            "Each system runs as three brokers on free ports of 127.0.0.1 with data in a temporary directory. One system runs at a time, and is warmed up until its figure stops improving."
                     + " Everything that is started is stopped and deleted at the end. With the defaults it"
-                    + " takes about 45 minutes on two cores. It needs a source checkout, kcat and gcc."
+                    + " takes about 80 minutes on two cores. It needs a source checkout, kcat and gcc."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:everything was measured", "1:something failed; the output says what", "2:wrong usage"})
@@ -54,16 +55,16 @@ public final class BenchCommand implements ExtraCommand {
             description =
                     "What to measure: standard, all, or with commas between steady_6k, latency_fractions, produce_1k, produce_100b, produce_lz4, produce_zstd,"
                             + " latency_1k, consume_1k, latency_curve, end_to_end, spread_300, highest_rate, services_50, lagging_readers,"
-                            + " transactions_1, transactions_16, share_8, quota, event_loops, idle_1000, rebalance_200, failover, tls_1k,"
+                            + " transactions_1, transactions_16, share_8, quiet_wait, quota, event_loops, idle_1000, rebalance_200, crash_start, failover, tls_1k,"
                             + " volume_16k, volume_2k, long_line, round_trips, partitions_10k, topics_3k, topics_series, topics_30k, partitions_50k, partitions_100k"
-                            + " (default: ${DEFAULT-VALUE}, which runs what the README and the sizing model need). For the workload mixed, run `flotilla bench mixed`.")
+                            + " (default: ${DEFAULT-VALUE}, which runs what the README and the sizing model need). quiet_wait plays one seed of `flotilla bench mixed`.")
     private String workloads = Plan.STANDARD;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             description =
-                    "How often each system is measured, 1 to 20; A-B-B-A is 2 (default: ${DEFAULT-VALUE}). The standard plan runs some workloads once.")
+                    "How often each system is measured, 1 to 20 (default: ${DEFAULT-VALUE}). The standard plan runs some workloads once, and failover at least ten times unless this is 1.")
     private int rounds = 3;
 
     @Option(
@@ -188,12 +189,18 @@ public final class BenchCommand implements ExtraCommand {
 
     private Plan plan(String option, String names) {
         if (names.equals(Plan.STANDARD)) {
-            return Plan.standardWith(common.systems(SystemUnderTest.FLOTILLA.option()), common.references());
+            return Plan.standardWith(
+                    common.systems(SystemUnderTest.FLOTILLA.option()), common.references(), common.secure());
         }
         if (names.equals("all")) {
-            return Plan.of(List.of(Workload.values()));
+            return Plan.of(Stream.of(Workload.values())
+                    .filter(workload -> workload != Workload.QUIET_WAIT || !common.secure())
+                    .toList());
         }
         List<Workload> chosen = common.list(option, names, Workload::named, "standard, all, " + Workload.names());
+        if (common.secure() && chosen.contains(Workload.QUIET_WAIT)) {
+            throw common.refuse(option + ": quiet_wait has its own TLS and SASL clients, so run it without --secure");
+        }
         // In the order in which they can run: failover leaves a broker dead.
         chosen.sort(null);
         return Plan.of(chosen);

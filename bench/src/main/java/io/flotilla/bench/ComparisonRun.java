@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Measures each system in each round, every second round in the opposite order, and tells what came of it. */
+/** Measures one system at a time, and reports the figures. */
 final class ComparisonRun {
     private final Session session;
     private final CommonOptions options;
@@ -78,14 +79,19 @@ final class ComparisonRun {
                 "figures are saved as they come in %s; --from reports them, and --resume continues them", saved);
         plan.workloads()
                 .forEach(workload -> workload.missingProgram().ifPresent(why -> session.progress("WARNING: %s", why)));
-        List<Turn> turns = Turn.alternating(
-                plan.workloads().contains(Workload.LATENCY_FRACTIONS) ? kafkaFirst(systems) : systems, rounds);
+        List<SystemUnderTest> order =
+                plan.workloads().contains(Workload.LATENCY_FRACTIONS) ? kafkaFirst(systems) : systems;
         for (List<Workload> group : plan.byCluster()) {
             if (group.get(0).cluster().outlivesRounds()) {
-                measure(group, turns);
+                for (SystemUnderTest system : order) {
+                    measure(
+                            group,
+                            system,
+                            workload -> Turn.alternating(List.of(system), plan.rounds(workload, rounds)));
+                }
             } else {
-                for (Turn turn : turns) {
-                    measure(group, List.of(turn));
+                for (Turn turn : Turn.alternating(order, plan.rounds(group.get(0), rounds))) {
+                    measure(group, turn.system(), workload -> List.of(turn));
                 }
             }
         }
@@ -102,14 +108,15 @@ final class ComparisonRun {
         return comparison.failures().isEmpty();
     }
 
-    /** Measures on one cluster for each system that has a turn. */
-    private void measure(List<Workload> workloads, List<Turn> turns) throws IOException {
+    /** Measures on one cluster of a system. */
+    private void measure(List<Workload> group, SystemUnderTest system, Function<Workload, List<Turn>> turns)
+            throws IOException {
+        List<Workload> workloads =
+                group.stream().filter(workload -> plan.runs(workload, system)).toList();
         try (Stage stage = new Stage(
-                session, results, options.scale(), () -> comparison(false).write(saved))) {
+                session, results, system, workloads, () -> comparison(false).write(saved))) {
             for (Workload workload : workloads) {
-                List<Turn> planned =
-                        turns.stream().filter(turn -> plan.runs(workload, turn)).toList();
-                List<Turn> open = results.reopen(workload, planned);
+                List<Turn> open = results.reopen(workload, turns.apply(workload));
                 Optional<String> missing = workload.missingProgram();
                 if (missing.isPresent()) {
                     open.forEach(turn -> results.fail(workload, turn, missing.get()));

@@ -21,25 +21,31 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
 
     private static final Set<Workload> BESIDE_KAFKA = EnumSet.of(
             Workload.STEADY_6K,
-            Workload.CONSUME_1K,
             Workload.HIGHEST_RATE,
             Workload.SERVICES_50,
             Workload.TRANSACTIONS_16,
-            Workload.SHARE_8,
+            Workload.QUIET_WAIT,
+            Workload.CRASH_START,
             Workload.FAILOVER);
     private static final Set<Workload> BESIDE_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
-    private static final Set<Workload> ALONE = EnumSet.of(Workload.VOLUME_16K);
+    private static final Set<Workload> ALONE = EnumSet.of(Workload.CONSUME_1K);
 
     /** Slow, or nearly the same in every round. */
-    private static final Set<Workload> ALONE_AND_ONCE =
-            EnumSet.of(Workload.VOLUME_2K, Workload.LONG_LINE, Workload.ROUND_TRIPS, Workload.PARTITIONS_10K);
+    private static final Set<Workload> ALONE_AND_ONCE = EnumSet.of(
+            Workload.VOLUME_16K, Workload.VOLUME_2K, Workload.LONG_LINE, Workload.ROUND_TRIPS, Workload.PARTITIONS_10K);
+
+    /** The gap varies threefold from kill to kill. */
+    private static final int KILLS = 10;
 
     static Plan of(List<Workload> workloads) {
         return new Plan(workloads, false, List.of());
     }
 
-    static Plan standardWith(List<SystemUnderTest> named, List<SystemUnderTest> references) {
+    static Plan standardWith(List<SystemUnderTest> named, List<SystemUnderTest> references, boolean secure) {
         Set<Workload> all = EnumSet.copyOf(BESIDE_KAFKA);
+        if (secure) {
+            all.remove(Workload.QUIET_WAIT);
+        }
         if (named.contains(SystemUnderTest.BARE_DURABLE)) {
             all.addAll(BESIDE_THE_FLOOR);
         }
@@ -65,18 +71,26 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
         return groups;
     }
 
-    boolean runs(Workload workload, Turn turn) {
-        return workload.isFor(turn.system()) && (!standard || isNeeded(workload, turn));
+    boolean runs(Workload workload, SystemUnderTest system) {
+        return workload.isFor(system) && (!standard || isNeeded(workload, system));
     }
 
-    private boolean isNeeded(Workload workload, Turn turn) {
-        if (turn.round() > 1 && ALONE_AND_ONCE.contains(workload)) {
-            return false;
-        }
-        if (references.contains(turn.system())) {
+    private boolean isNeeded(Workload workload, SystemUnderTest system) {
+        if (references.contains(system)) {
             return workload == Workload.PARTITIONS_10K;
         }
-        return !turn.system().isKafka() || BESIDE_KAFKA.contains(workload);
+        return !system.isKafka() || BESIDE_KAFKA.contains(workload);
+    }
+
+    /** How many rounds a workload gets when the user has asked for so many. */
+    int rounds(Workload workload, int asked) {
+        if (!standard || asked == 1) {
+            return asked;
+        }
+        if (workload == Workload.FAILOVER) {
+            return Math.max(KILLS, asked);
+        }
+        return ALONE_AND_ONCE.contains(workload) ? 1 : asked;
     }
 
     /** The most GB that brokers hold at a time. */

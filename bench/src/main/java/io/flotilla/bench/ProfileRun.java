@@ -44,7 +44,7 @@ final class ProfileRun {
 
     private void take(Profiler profiler, SystemUnderTest system, Workload workload, Path directory) throws IOException {
         session.progress("starting three brokers of %s", system.option());
-        try (BenchCluster cluster = session.start(system, workload.cluster());
+        try (BenchCluster cluster = session.start(system, List.of(workload));
                 Measurement measurement = workload.newMeasurement()) {
             // A broker that failover kills can tell nothing any more.
             List<Long> pids = workload.killsBroker()

@@ -25,8 +25,8 @@ final class Results {
     }
 
     /**
-     * Returns the turns that a workload still needs, and forgets what they have left. Turns on clusters that outlive the rounds
-     * compare only with each other, so one missing turn repeats them all.
+     * Returns the turns that a workload still needs, and forgets what they have left. Turns on a cluster that outlives the rounds
+     * share its warm-up, so one missing turn repeats them all.
      */
     List<Turn> reopen(Workload workload, List<Turn> turns) {
         String name = workload.option();

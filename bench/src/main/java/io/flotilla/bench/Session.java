@@ -6,11 +6,13 @@ import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.Installation;
 import io.flotilla.bench.cluster.OwnProcesses;
 import io.flotilla.bench.cluster.Programs;
+import io.flotilla.bench.cluster.PropertiesEditor;
 import io.flotilla.bench.cluster.Security;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Step;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.mixed.Listeners;
 import io.flotilla.bench.report.Machine;
 import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 
 /** What a benchmark works with from its start to its end. Closing it ends every process that it started. */
 final class Session implements AutoCloseable {
@@ -113,13 +116,21 @@ final class Session implements AutoCloseable {
         return start(system, programs, heap, moreProperties, false);
     }
 
-    /** Starts the kind of cluster that a workload needs. */
-    BenchCluster start(SystemUnderTest system, Workload.Cluster kind) throws IOException {
+    /** Starts the kind of cluster that these workloads share. */
+    BenchCluster start(SystemUnderTest system, List<Workload> workloads) throws IOException {
+        Workload.Cluster kind = workloads.get(0).cluster();
         if (!smoke
                 && (kind == Workload.Cluster.WARM
                         || kind == Workload.Cluster.SHARED
                         || kind == Workload.Cluster.SECURED)) {
             programs.fillMemory();
+        }
+        if (workloads.contains(Workload.QUIET_WAIT)) {
+            String more = QUICK_DELETION + (system == SystemUnderTest.FLOTILLA_OTHER ? otherProperties : "");
+            PropertiesEditor editor =
+                    (id, properties, sparePorts) -> Listeners.addTo(system, programs.security(), properties, sparePorts)
+                            + more.replace("{broker}", Integer.toString(id));
+            return BenchCluster.start(system, programs, heap, editor, false);
         }
         return switch (kind) {
             case WARM, SHARED -> start(system, programs, heap, QUICK_DELETION, false);

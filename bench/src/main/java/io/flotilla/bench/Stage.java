@@ -7,20 +7,19 @@ import io.flotilla.bench.load.Measurement;
 import io.flotilla.bench.load.Step;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
-import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.cli.options.CommandException;
 import java.io.IOException;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The clusters that run at the same time, at most one for each system, and the workloads' turns on them. A cluster starts when it is
- * first needed. A failure deletes it and costs that system the rest of the workload. Not thread-safe.
+ * One system's cluster, and the workloads' rounds on it. The cluster starts when it is first needed. A failure deletes it and costs the
+ * rest of that workload. Not thread-safe.
  */
 @NullMarked
 final class Stage implements AutoCloseable {
@@ -35,49 +34,44 @@ final class Stage implements AutoCloseable {
 
     private final Session session;
     private final Results results;
-    private final double scale;
+    private final SystemUnderTest system;
+    private final List<Workload> workloads;
     private final Checkpoint checkpoint;
-    private final Map<SystemUnderTest, BenchCluster> clusters = new EnumMap<>(SystemUnderTest.class);
+    private @Nullable BenchCluster cluster;
 
-    Stage(Session session, Results results, double scale, Checkpoint checkpoint) {
+    /** @param workloads all that the cluster must be able to run */
+    Stage(Session session, Results results, SystemUnderTest system, List<Workload> workloads, Checkpoint checkpoint) {
         this.session = session;
         this.results = results;
-        this.scale = scale;
+        this.system = system;
+        this.workloads = workloads;
         this.checkpoint = checkpoint;
     }
 
-    /** Warms up every system, and then measures the turns in their order. */
+    /** Warms the system up, and then measures its turns, of which there is at least one. */
     void run(Workload workload, List<Turn> turns) throws IOException {
         session.progress("%s: %s", workload.option(), workload.description());
-        Map<SystemUnderTest, Measurement> measurements = new EnumMap<>(SystemUnderTest.class);
-        try {
+        Step warmUp = step("warm-up", workload);
+        try (Measurement measurement = workload.newMeasurement()) {
+            attempt(workload, turns.get(0), () -> warmUp(workload, measurement, warmUp));
             for (Turn turn : turns) {
-                if (!measurements.containsKey(turn.system())) {
-                    Measurement measurement = workload.newMeasurement();
-                    measurements.put(turn.system(), measurement);
-                    attempt(workload, turn, () -> warmUp(workload, turn.system(), measurement));
-                }
-            }
-            for (Turn turn : turns) {
-                BenchCluster cluster = clusters.get(turn.system());
-                Measurement measurement = Objects.requireNonNull(measurements.get(turn.system()));
                 if (cluster != null) {
-                    attempt(workload, turn, () -> measure(workload, turn, cluster, measurement));
+                    attempt(workload, turn, () -> measure(workload, turn, measurement, warmUp.figures()));
                 }
-            }
-        } finally {
-            for (Measurement measurement : measurements.values()) {
-                measurement.close();
             }
         }
     }
 
-    private void warmUp(Workload workload, SystemUnderTest system, Measurement measurement) throws IOException {
-        BenchCluster cluster = cluster(system, workload.cluster());
+    private void warmUp(Workload workload, Measurement measurement, Step step) throws IOException {
+        if (cluster == null || !cluster.allBrokersRun()) {
+            close();
+            session.progress("starting three brokers of %s", system.option());
+            cluster = session.start(system, workloads);
+        }
         if (workload.cluster().outlivesRounds()) {
-            Step step = step("warm-up", system, workload);
+            step.progress("started");
             Target target = session.target(cluster, step, () -> {});
-            Map<String, Double> figures = step.run(workload.bound(scale), () -> {
+            Map<String, Double> figures = step.run(workload.warmUpBound(target.scale()), () -> {
                 target.discardAll();
                 measurement.warmUp(target);
                 return step.figures();
@@ -86,34 +80,21 @@ final class Stage implements AutoCloseable {
         }
     }
 
-    private void measure(Workload workload, Turn turn, BenchCluster cluster, Measurement measurement)
+    private void measure(Workload workload, Turn turn, Measurement measurement, Map<String, Double> warmUp)
             throws IOException {
         session.programs().syncDisk();
-        Step step = step("round " + turn.round(), turn.system(), workload);
-        List<Long> waiting = clusters.values().stream()
-                .filter(other -> other.system() != turn.system())
-                .flatMap(other -> other.pids().stream())
-                .toList();
-        try (Control control = new Control(session.directory(), new Jvms(waiting))) {
-            Target target = session.target(cluster, step, control::reset);
-            step.save(step.run(workload.bound(scale), () -> measurement.measure(target)));
+        Step step = step("round " + turn.round(), workload);
+        step.progress("started");
+        try (Control control = new Control(session.directory())) {
+            Target target = session.target(Objects.requireNonNull(cluster), step, control::reset);
+            step.save(step.run(workload.bound(target.scale()), () -> measurement.measure(target)));
             step.save(control.figures());
             step.progress(text(step.figures()));
+            step.save(warmUp);
             measurement.cleanUp(target);
         } finally {
             results.add(workload, turn, step.figures());
         }
-    }
-
-    private BenchCluster cluster(SystemUnderTest system, Workload.Cluster kind) throws IOException {
-        BenchCluster cluster = clusters.get(system);
-        if (cluster == null || !cluster.allBrokersRun()) {
-            delete(system);
-            session.progress("starting three brokers of %s", system.option());
-            cluster = session.start(system, kind);
-            clusters.put(system, cluster);
-        }
-        return cluster;
     }
 
     private void attempt(Workload workload, Turn turn, Action action) throws IOException {
@@ -125,19 +106,16 @@ final class Stage implements AutoCloseable {
             }
             String why = e instanceof CommandException ? String.valueOf(e.getMessage()) : e.toString();
             results.fail(workload, turn, why);
-            session.progress(
-                    "round %d, %s, %s FAILED: %s", turn.round(), turn.system().option(), workload.option(), why);
-            delete(turn.system());
+            session.progress("round %d, %s, %s FAILED: %s", turn.round(), system.option(), workload.option(), why);
+            close();
         }
         checkpoint.save();
     }
 
-    private Step step(String phase, SystemUnderTest system, Workload workload) {
-        Step step = new Step(
+    private Step step(String phase, Workload workload) {
+        return new Step(
                 note -> session.progress("%s, %s, %s: %s", phase, system.option(), workload.option(), note),
                 results.referenceRate());
-        step.progress("started");
-        return step;
     }
 
     private static String text(Map<String, Double> figures) {
@@ -146,20 +124,18 @@ final class Stage implements AutoCloseable {
                 .collect(Collectors.joining(", "));
     }
 
-    private void delete(SystemUnderTest system) {
-        BenchCluster cluster = clusters.remove(system);
+    /** Deletes the cluster, if one runs. */
+    @Override
+    public void close() {
         if (cluster != null) {
             session.progress("deleting the cluster of %s", system.option());
             try {
                 cluster.close();
             } catch (CommandException e) {
                 session.progress("WARNING: %s", String.valueOf(e.getMessage()));
+            } finally {
+                cluster = null;
             }
         }
-    }
-
-    @Override
-    public void close() {
-        List.copyOf(clusters.keySet()).forEach(this::delete);
     }
 }

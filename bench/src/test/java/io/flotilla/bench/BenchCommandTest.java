@@ -58,6 +58,7 @@ class BenchCommandTest {
                 "mixed --seeds 0 | --seeds 0: must be 1 or more",
                 "mixed --seconds 9 | --seconds 9: must be 10 to 300",
                 "mixed --other src | --other src: must be a directory with a bin/flotilla",
+                "--workloads quiet_wait --secure | quiet_wait has its own TLS and SASL clients",
                 "micro --seconds 0 | --seconds 0: must be 1 to 60",
                 "micro --filter ( | --filter (:",
                 "micro --docs src | --docs src: must be a file that can be written",
@@ -93,7 +94,8 @@ class BenchCommandTest {
 
     @Test
     void theStandardPlanRunsReferencesOnlyWhereTheReportNeedsThem() {
-        Plan plan = Plan.standardWith(List.of(SystemUnderTest.BARE_DURABLE), List.of(SystemUnderTest.FLOTILLA_OTHER));
+        Plan plan = Plan.standardWith(
+                List.of(SystemUnderTest.BARE_DURABLE), List.of(SystemUnderTest.FLOTILLA_OTHER), false);
 
         assertThat(workloads(plan, SystemUnderTest.FLOTILLA)).isEqualTo(plan.workloads());
         assertThat(workloads(plan, SystemUnderTest.FLOTILLA_OTHER)).containsExactly(Workload.PARTITIONS_10K);
@@ -102,30 +104,30 @@ class BenchCommandTest {
         assertThat(workloads(plan, SystemUnderTest.KAFKA))
                 .containsExactly(
                         Workload.STEADY_6K,
-                        Workload.CONSUME_1K,
                         Workload.HIGHEST_RATE,
                         Workload.SERVICES_50,
                         Workload.TRANSACTIONS_16,
-                        Workload.SHARE_8,
+                        Workload.QUIET_WAIT,
+                        Workload.CRASH_START,
                         Workload.FAILOVER)
                 .as("these run first")
-                .isEqualTo(plan.byCluster().get(0));
+                .isSubsetOf(plan.byCluster().get(0));
     }
 
     @Test
-    void onlyTheStandardPlanSkipsRounds() {
-        Turn second = new Turn(2, SystemUnderTest.FLOTILLA);
-        Plan standard = Plan.standardWith(List.of(), List.of());
+    void onlyTheStandardPlanChangesTheRounds() {
+        Plan standard = Plan.standardWith(List.of(), List.of(), false);
 
-        assertThat(standard.runs(Workload.SERVICES_50, second)).isTrue();
-        assertThat(standard.runs(Workload.PARTITIONS_10K, second)).isFalse();
-        assertThat(Plan.of(standard.workloads()).runs(Workload.PARTITIONS_10K, second))
-                .isTrue();
+        assertThat(standard.rounds(Workload.SERVICES_50, 3)).isEqualTo(3);
+        assertThat(standard.rounds(Workload.PARTITIONS_10K, 3)).isEqualTo(1);
+        assertThat(standard.rounds(Workload.FAILOVER, 3)).isEqualTo(10);
+        assertThat(Plan.of(standard.workloads()).rounds(Workload.PARTITIONS_10K, 3))
+                .isEqualTo(3);
     }
 
     private static List<Workload> workloads(Plan plan, SystemUnderTest system) {
         return plan.workloads().stream()
-                .filter(workload -> plan.runs(workload, new Turn(1, system)))
+                .filter(workload -> plan.runs(workload, system))
                 .toList();
     }
 

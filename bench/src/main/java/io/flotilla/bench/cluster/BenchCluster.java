@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -140,13 +141,17 @@ public final class BenchCluster implements AutoCloseable {
         awaitServing();
     }
 
-    /** Restarts the brokers that were killed; returns when they serve and have caught up. */
-    public void restartDeadBrokers() throws IOException {
+    /** Starts new processes for the brokers that were killed, and does not wait for them. */
+    public void launchDeadBrokers() throws IOException {
         for (int i = 0; i < brokers.size(); i++) {
             if (!brokers.get(i).isAlive()) {
                 processes.forget(brokers.set(i, launcher.start(i + 1)));
             }
         }
+    }
+
+    /** Waits until all brokers serve and have caught up. */
+    public void awaitCaughtUp() throws IOException {
         awaitServing();
         leaders().awaitInSync(READY_TOPIC);
     }
@@ -199,8 +204,22 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Makes a topic with three replicas of each partition; returns once the cluster says that it is made. */
     public void requestTopic(String name, int partitions) {
-        NewTopic topic = new NewTopic(name, partitions, (short) BROKERS);
-        result("creating topic " + name, admin.createTopics(List.of(topic)).all());
+        request(new NewTopic(name, partitions, (short) BROKERS));
+    }
+
+    /** The same with one replica of each partition, on the last broker. */
+    public void requestTopicOnLastBroker(String name, int partitions) {
+        request(new NewTopic(
+                name,
+                IntStream.range(0, partitions)
+                        .boxed()
+                        .collect(Collectors.toMap(partition -> partition, partition -> List.of(BROKERS)))));
+    }
+
+    private void request(NewTopic topic) {
+        result(
+                "creating topic " + topic.name(),
+                admin.createTopics(List.of(topic)).all());
     }
 
     public void deleteTopic(String name) {
@@ -267,9 +286,9 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Kills the last broker with SIGKILL and returns its id. */
+    /** Kills the last broker with SIGKILL, waits for its end, and returns its id. */
     public int killLastBroker() {
-        brokers.get(BROKERS - 1).destroyForcibly();
+        brokers.get(BROKERS - 1).destroyForcibly().onExit().join();
         return BROKERS;
     }
 

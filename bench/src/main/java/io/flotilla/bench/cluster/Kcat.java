@@ -27,10 +27,12 @@ public final class Kcat implements AutoCloseable {
 
     private final BenchCluster cluster;
     private final Path records;
+    private final long blocks;
 
-    private Kcat(BenchCluster cluster, Path records) {
+    private Kcat(BenchCluster cluster, Path records, long blocks) {
         this.cluster = cluster;
         this.records = records;
+        this.blocks = blocks;
     }
 
     /**
@@ -48,21 +50,23 @@ public final class Kcat implements AutoCloseable {
                 file.write(block);
             }
         }
-        return new Kcat(cluster, records);
+        return new Kcat(cluster, records, blocks);
     }
 
     /**
      * Sends the file as fast as it goes, with acks=all and without idempotence, and waits for the acknowledgements.
      *
+     * @return the bytes of the records
      * @throws CommandException if a record was not acknowledged
      */
-    public void produce(String topic) throws IOException {
+    public long produce(String topic) throws IOException {
         Programs programs = cluster.programs();
         Path settings = Files.writeString(
                 programs.directory().resolve("kcat.properties"),
                 programs.security().kcatProperties() + "acks=all\nenable.idempotence=false\n");
         List<String> command = new ArrayList<>(List.of("kcat", "-P", "-b", cluster.bootstrap(), "-t", topic));
         programs.run("kcat", command, TIMEOUT_SECONDS, "-F", settings, "-l", records);
+        return blocks * BLOCK_BYTES;
     }
 
     @Override

@@ -63,6 +63,11 @@ public final class ProcessFigures {
         return number(read(pid, "io"), "read_bytes:");
     }
 
+    /** Bytes that its read calls have returned, also from the page cache and sockets; 0 when it has ended. */
+    public static long bytesFromReadCalls(long pid) {
+        return number(read(pid, "io"), "rchar:");
+    }
+
     /** How often its threads have gone to sleep and were woken since they began; threads that have ended do not count. */
     static long wakeUps(long pid) {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {

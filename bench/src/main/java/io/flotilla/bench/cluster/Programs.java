@@ -43,7 +43,7 @@ public final class Programs {
         return processes;
     }
 
-    Security security() {
+    public Security security() {
         return security;
     }
 

@@ -13,21 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** A load whose JVM stays warm between rounds. It answers each line on its input with one line of figures in JSON. */
+/** A load whose JVM stays warm between rounds. For each number on its input, it runs so many seconds and prints one line of figures in JSON. */
 @NullMarked
 public final class ResidentLoad implements AutoCloseable {
     /** The load's side. */
     public interface Handler {
-        Map<String, Double> answer(Request request, int seconds) throws Exception;
-    }
-
-    /** What a load does for some seconds. */
-    public enum Request {
-        /** Ends early once the JVMs are settled. */
-        WARM_UP,
-        MEASURE,
-        /** Another system takes its turn. */
-        REST
+        Map<String, Double> measure(int seconds) throws Exception;
     }
 
     private final Process process;
@@ -44,15 +35,13 @@ public final class ResidentLoad implements AutoCloseable {
         ObjectMapper json = new ObjectMapper();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            String[] words = line.split(" ", 2);
-            System.out.println(
-                    json.writeValueAsString(handler.answer(Request.valueOf(words[0]), Integer.parseInt(words[1]))));
+            System.out.println(json.writeValueAsString(handler.measure(Integer.parseInt(line))));
         }
     }
 
     /** Blocks until the load answers or ends. */
-    public Map<String, Double> ask(Request request, int seconds) throws IOException {
-        process.outputWriter().append(request + " " + seconds + "\n").flush();
+    public Map<String, Double> measure(int seconds) throws IOException {
+        process.outputWriter().append(seconds + "\n").flush();
         String answer = process.inputReader().readLine();
         if (answer == null) {
             throw new CommandException(

@@ -23,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Security {
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+    private static final int CERTIFICATE_DAYS = 30;
 
     private final Path directory;
     private final boolean secure;
@@ -33,21 +34,34 @@ public final class Security {
         this.secure = secure;
     }
 
-    /** Writes the clients' property files into {@code directory}, and the certificates if {@code secure}. */
+    /** Writes the certificates and the clients' property files into {@code directory}. */
     public static Security create(Path directory, boolean secure) throws IOException {
         Security security = new Security(directory, secure);
-        if (secure) {
-            CertificateAuthority authority = CertificateAuthority.create("CN=Benchmark CA");
-            Files.writeString(directory.resolve("ca.pem"), authority.pem());
-            Files.writeString(
-                    directory.resolve("broker.pem"),
-                    authority
-                            .issue("CN=localhost", List.of("localhost", "127.0.0.1"), 2)
-                            .pem());
-        }
+        CertificateAuthority authority = CertificateAuthority.create("CN=Benchmark CA");
+        Files.writeString(security.authority(), authority.pem());
+        Files.writeString(
+                security.keyStore(),
+                authority
+                        .issue("CN=localhost", List.of("localhost", "127.0.0.1"), CERTIFICATE_DAYS)
+                        .pem());
         Files.writeString(security.adminFile(), security.clientProperties("admin"));
         Files.writeString(security.loadFile(), security.clientProperties("load"));
         return security;
+    }
+
+    /** The certificate that signed the brokers', as PEM. */
+    public Path authority() {
+        return directory.resolve("ca.pem");
+    }
+
+    /** The brokers' key and certificate, as PEM. */
+    public Path keyStore() {
+        return directory.resolve("broker.pem");
+    }
+
+    /** The password of every user. */
+    public String password() {
+        return password;
     }
 
     /** The client properties of the super user; empty without security. */
@@ -68,7 +82,7 @@ public final class Security {
                 sasl.mechanism=PLAIN
                 sasl.username=load
                 sasl.password=%s
-                """.formatted(directory.resolve("ca.pem"), password);
+                """.formatted(authority(), password);
     }
 
     private String clientProperties(String user) {
@@ -78,7 +92,7 @@ public final class Security {
                 ssl.truststore.location=%s
                 sasl.mechanism=PLAIN
                 sasl.jaas.config=%s username="%s" password="%s";
-                """.formatted(directory.resolve("ca.pem"), LOGIN, user, password);
+                """.formatted(authority(), LOGIN, user, password);
     }
 
     /** Returns a broker's properties with its client listener secured, if the benchmark is. */
@@ -100,7 +114,7 @@ public final class Security {
                 sasl.enabled.mechanisms=PLAIN
                 listener.name.sasl_ssl.plain.sasl.jaas.config=%3$s username="admin" password="%4$s" user_admin="%4$s" user_load="%4$s";
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-                """.formatted(directory.resolve("broker.pem"), directory.resolve("ca.pem"), LOGIN, password);
+                """.formatted(keyStore(), authority(), LOGIN, password);
     }
 
     /** Returns the ACLs that loads need, and {@code unrelated} more for other users and topics; none without security. */

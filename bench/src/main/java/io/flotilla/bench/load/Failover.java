@@ -18,7 +18,8 @@ final class Failover implements Measurement {
     @Override
     public Map<String, Double> measure(Target target) throws IOException {
         if (topics > 0) {
-            target.cluster().restartDeadBrokers();
+            target.cluster().launchDeadBrokers();
+            target.cluster().awaitCaughtUp();
         }
         String topic = "bench-failover-" + topics++;
         target.createBalancedTopic(topic, FailoverLoad.PARTITIONS);

@@ -22,8 +22,10 @@ final class HighestRate implements Measurement {
             new Metric("cpu_s_per_gb", "s/GB"),
             new Metric("disk_bytes_per_byte", "per replica"));
 
-    /** 2 GB, for the warm-up and for each round. */
+    /** 2 GB for each round. */
     private static final int BLOCKS = 2_000;
+
+    private static final int WARM_UP_BLOCKS = 500;
 
     /** So many that the disk's bandwidth limits the control, and not its latency. */
     private static final int CONTROL_MIB_PER_SYNC = 8;
@@ -33,16 +35,23 @@ final class HighestRate implements Measurement {
 
     @Override
     public void warmUp(Target target) throws IOException {
+        int blocks = Math.min(WARM_UP_BLOCKS, blocks(target));
+        try (Kcat few = Kcat.prepare(target.cluster(), blocks)) {
+            // The rate follows the disk, so the CPU shows better whether the brokers still improve.
+            new WarmUp("cpu_s_per_gb", WarmUp.Better.LOWER).run(target, () -> {
+                Map<String, Double> figures = sendToNewTopic(target, few);
+                cleanUp(target);
+                return figures;
+            });
+        }
         kcat = Kcat.prepare(target.cluster(), blocks(target));
-        sendToNewTopic(target.unprofiled());
-        cleanUp(target);
     }
 
     @Override
     public Map<String, Double> measure(Target target) throws IOException {
         double disk = diskMbPerSecond(target);
         target.programs().syncDisk();
-        Map<String, Double> figures = sendToNewTopic(target);
+        Map<String, Double> figures = sendToNewTopic(target, Objects.requireNonNull(kcat));
         figures.put("control_disk_mb_s", disk);
         return figures;
     }
@@ -59,11 +68,11 @@ final class HighestRate implements Measurement {
         }
     }
 
-    private Map<String, Double> sendToNewTopic(Target target) throws IOException {
+    private Map<String, Double> sendToNewTopic(Target target, Kcat records) throws IOException {
         String topic = "bench-highest-" + topics++;
         target.createBalancedTopic(topic, 6);
         target.onMeasured().begin();
-        return target.settled(1, () -> send(target, topic));
+        return target.settled(1, () -> send(target, records, topic));
     }
 
     @Override
@@ -78,14 +87,13 @@ final class HighestRate implements Measurement {
         }
     }
 
-    private Map<String, Double> send(Target target, String topic) throws IOException {
+    private static Map<String, Double> send(Target target, Kcat records, String topic) throws IOException {
         BenchCluster cluster = target.cluster();
         double cpuBefore = cluster.cpuSeconds();
         double clientBefore = target.programs().cpuSeconds();
         long writtenBefore = cluster.writtenBytes();
         Stopwatch stopwatch = new Stopwatch();
-        Objects.requireNonNull(kcat).produce(topic);
-        double bytes = (double) blocks(target) * Kcat.BLOCK_BYTES;
+        double bytes = (double) records.produce(topic);
         return Map.of(
                 "mb_s", bytes / 1e6 / stopwatch.seconds(),
                 "cpu_s_per_gb", (cluster.cpuSeconds() - cpuBefore) * 1e9 / bytes,

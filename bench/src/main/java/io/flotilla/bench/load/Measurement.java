@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A workload on one cluster. If the {@linkplain Workload.Cluster#outlivesRounds cluster outlives the rounds}, it measures once for
- * each of them, and other systems take their turns in between.
+ * each of them.
  */
 @NullMarked
 @FunctionalInterface

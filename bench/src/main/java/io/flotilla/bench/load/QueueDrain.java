@@ -1,6 +1,5 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.cluster.ResidentLoad.Request;
 import io.flotilla.bench.load.clients.PerfTools.Sending;
 import io.flotilla.bench.load.clients.ShareLoad;
 import java.io.IOException;
@@ -13,10 +12,6 @@ import org.jspecify.annotations.NullMarked;
 final class QueueDrain extends ResidentMeasurement {
     static final List<Metric> METRICS = List.of(new Metric("records_s", "1/s"), new Metric("cpu_s_per_gb", "s/GB"));
 
-    private static final int WARM_UP_DRAINS = 2;
-    private static final int MAX_WARM_UP_DRAIN_SECONDS = 15;
-    private static final int MAX_ROUND_SECONDS = 10;
-
     private int drains;
 
     @Override
@@ -25,21 +20,15 @@ final class QueueDrain extends ResidentMeasurement {
         target.createBalancedTopic(ShareLoad.TOPIC, 2);
         target.tools().produce(ShareLoad.TOPIC, records, new Sending(ShareLoad.RECORD_BYTES, -1, 5, 65_536));
         start(target, ShareLoad.class, records);
-        for (int i = 0; i < target.count(WARM_UP_DRAINS, 1); i++) {
-            target.step().save(drain(target.unprofiled(), MAX_WARM_UP_DRAIN_SECONDS));
-        }
+        new WarmUp("records_s", WarmUp.Better.HIGHER).run(target, () -> measure(target));
     }
 
     @Override
     public Map<String, Double> measure(Target target) throws IOException {
-        return drain(target, MAX_ROUND_SECONDS);
-    }
-
-    private Map<String, Double> drain(Target target, int maxSeconds) throws IOException {
         target.cluster().configureGroup(ShareLoad.group(drains++), "share.auto.offset.reset", "earliest");
         // A leader that lacks the setting would start the group at the queue's end.
         Idle.sleep(1);
         target.onMeasured().begin();
-        return ask(Request.MEASURE, target.seconds(maxSeconds, 1));
+        return runRound(target);
     }
 }

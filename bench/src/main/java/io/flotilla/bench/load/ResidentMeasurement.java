@@ -1,7 +1,6 @@
 package io.flotilla.bench.load;
 
 import io.flotilla.bench.cluster.ResidentLoad;
-import io.flotilla.bench.cluster.ResidentLoad.Request;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -12,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** A measurement whose clients run in one {@link ResidentLoad} for all rounds. */
 @NullMarked
 abstract class ResidentMeasurement implements Measurement {
-    /** Wakes the partitions, which were idle during the other system's turn. */
-    private static final int LEAD_IN_SECONDS = 3;
+    /** Wakes the partitions, which were idle between the rounds. */
+    private static final int LEAD_IN_SECONDS = 2;
+
+    private static final int ROUND_SECONDS = 20;
 
     private @Nullable ResidentLoad load;
 
@@ -24,16 +25,20 @@ abstract class ResidentMeasurement implements Measurement {
         load = new ResidentLoad(target.programs(), program, arguments);
     }
 
-    final Map<String, Double> ask(Request request, int seconds) throws IOException {
-        return Objects.requireNonNull(load).ask(request, seconds);
+    final Map<String, Double> run(int seconds) throws IOException {
+        return Objects.requireNonNull(load).measure(seconds);
     }
 
-    final void settle(Target target, int maxSeconds) throws IOException {
-        target.step().save(ask(Request.WARM_UP, target.seconds(maxSeconds, 1)));
+    final Map<String, Double> runRound(Target target) throws IOException {
+        return run(roundSeconds(target));
+    }
+
+    static int roundSeconds(Target target) {
+        return target.seconds(ROUND_SECONDS, 1);
     }
 
     final void beginRound(Target target) throws IOException {
-        ask(Request.WARM_UP, target.seconds(LEAD_IN_SECONDS, 1));
+        run(target.seconds(LEAD_IN_SECONDS, 1));
         target.onMeasured().begin();
     }
 

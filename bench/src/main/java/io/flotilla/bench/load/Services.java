@@ -1,6 +1,5 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.cluster.ResidentLoad.Request;
 import io.flotilla.bench.load.clients.ServicesLoad;
 import java.io.IOException;
 import java.util.List;
@@ -19,24 +18,18 @@ final class Services extends ResidentMeasurement {
     /** Nearly every record is a request of its own. Two cores must carry that for Kafka too, beside the clients. */
     static final int RECORDS_PER_SECOND = 250;
 
-    private static final int MAX_WARM_UP_SECONDS = 120;
-    private static final int ROUND_SECONDS = 20;
-
     @Override
     public void warmUp(Target target) throws IOException {
         for (int i = 0; i < ServicesLoad.TOPICS; i++) {
             target.createBalancedTopic(ServicesLoad.topic(i), ServicesLoad.PARTITIONS);
         }
         start(target, ServicesLoad.class, target.count(RECORDS_PER_SECOND, 50));
-        settle(target, MAX_WARM_UP_SECONDS);
-        ask(Request.REST, 0);
+        new WarmUp("cpu_s_per_gb", WarmUp.Better.LOWER).run(target, () -> runRound(target));
     }
 
     @Override
     public Map<String, Double> measure(Target target) throws IOException {
         beginRound(target);
-        Map<String, Double> figures = ask(Request.MEASURE, target.seconds(ROUND_SECONDS, 1));
-        ask(Request.REST, 0);
-        return figures;
+        return runRound(target);
     }
 }

@@ -2,7 +2,6 @@ package io.flotilla.bench.load;
 
 import io.flotilla.bench.cluster.BenchCluster;
 import io.flotilla.bench.cluster.ResidentLoad;
-import io.flotilla.bench.cluster.ResidentLoad.Request;
 import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.bench.load.clients.PacedProducer;
 import java.io.IOException;
@@ -21,14 +20,12 @@ public final class SteadyRate extends ResidentMeasurement {
             new Metric("rss_mb_per_broker", "MiB"));
 
     private static final String TOPIC = "bench-steady";
-    private static final int MAX_WARM_UP_SECONDS = 150;
-    private static final int ROUND_SECONDS = 20;
 
     @Override
     public void warmUp(Target target) throws IOException {
         target.cluster().createTopic(TOPIC, 6);
         start(target, SteadyRate.class, rate(target));
-        settle(target, MAX_WARM_UP_SECONDS);
+        new WarmUp("cpu_s_per_gb", WarmUp.Better.LOWER).run(target, () -> runRound(target));
     }
 
     @Override
@@ -36,8 +33,8 @@ public final class SteadyRate extends ResidentMeasurement {
         BenchCluster cluster = target.cluster();
         beginRound(target);
         long writtenBefore = cluster.writtenBytes();
-        Map<String, Double> figures = ask(Request.MEASURE, seconds(target));
-        double bytes = (double) rate(target) * seconds(target) * SteadyLoad.RECORD_BYTES;
+        Map<String, Double> figures = runRound(target);
+        double bytes = (double) rate(target) * roundSeconds(target) * SteadyLoad.RECORD_BYTES;
         figures.put("disk_bytes_per_byte", (cluster.writtenBytes() - writtenBefore) / bytes / cluster.size());
         figures.put("rss_mb_per_broker", cluster.residentMbPerBroker());
         return figures;
@@ -47,19 +44,12 @@ public final class SteadyRate extends ResidentMeasurement {
         return target.count(6_000, 200);
     }
 
-    private static int seconds(Target target) {
-        return target.seconds(ROUND_SECONDS, 1);
-    }
-
     /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, records per second. */
     public static void main(String[] arguments) throws Exception {
         int rate = Integer.parseInt(arguments[2]);
         Jvms jvms = Jvms.parse(arguments[1]);
         try (PacedProducer producer = new PacedProducer(arguments[0], TOPIC, SteadyLoad.RECORD_BYTES, Map.of())) {
-            ResidentLoad.serve((request, seconds) -> {
-                SteadyLoad load = new SteadyLoad(producer, jvms, seconds);
-                return request == Request.MEASURE ? load.measure(rate) : load.warmUp(rate, seconds);
-            });
+            ResidentLoad.serve(seconds -> new SteadyLoad(producer, jvms, seconds).measure(rate));
         }
     }
 }

@@ -2,7 +2,6 @@ package io.flotilla.bench.load;
 
 import io.flotilla.bench.cluster.ClientSettings;
 import io.flotilla.bench.cluster.ResidentLoad;
-import io.flotilla.bench.cluster.ResidentLoad.Request;
 import io.flotilla.bench.load.clients.ConnectionLoad;
 import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.bench.load.clients.Stopwatch;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.NullMarked;
 public final class TransactionLoad {
     private static final int RECORDS = 10;
     private static final int RECORD_BYTES = 1024;
-    private static final int WARM_UP_REPETITION_SECONDS = 5;
 
     private TransactionLoad() {}
 
@@ -50,11 +48,7 @@ public final class TransactionLoad {
                 producers.add(new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
                 producers.get(i).initTransactions();
             }
-            ResidentLoad.serve((request, seconds) -> request == Request.MEASURE
-                    ? jvms.settled(1, () -> run(threads, producers, topic, seconds))
-                    : jvms.warmUp(
-                            seconds,
-                            () -> run(threads, producers, topic, Math.min(seconds, WARM_UP_REPETITION_SECONDS))));
+            ResidentLoad.serve(seconds -> jvms.settled(1, () -> run(threads, producers, topic, seconds)));
         } finally {
             threads.shutdownNow();
             producers.forEach(producer -> producer.close(Duration.ZERO));

@@ -1,6 +1,5 @@
 package io.flotilla.bench.load;
 
-import io.flotilla.bench.cluster.ResidentLoad.Request;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +13,6 @@ final class Transactions extends ResidentMeasurement {
     static final List<Metric> METRICS = List.of(
             new Metric("commits_s", "1/s"), new Metric("commit_p50_ms", "ms"), new Metric("commit_p99_ms", "ms"));
 
-    private static final int MAX_WARM_UP_SECONDS = 60;
-    private static final int ROUND_SECONDS = 10;
-
     private final int producers;
 
     Transactions(int producers) {
@@ -28,12 +24,12 @@ final class Transactions extends ResidentMeasurement {
         String topic = "bench-transactions-" + producers;
         target.createBalancedTopic(topic, PARTITIONS);
         start(target, TransactionLoad.class, topic, producers);
-        settle(target, MAX_WARM_UP_SECONDS);
+        new WarmUp("commits_s", WarmUp.Better.HIGHER).run(target, () -> runRound(target));
     }
 
     @Override
     public Map<String, Double> measure(Target target) throws IOException {
         beginRound(target);
-        return ask(Request.MEASURE, target.seconds(ROUND_SECONDS, 1));
+        return runRound(target);
     }
 }

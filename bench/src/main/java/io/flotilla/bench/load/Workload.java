@@ -85,7 +85,7 @@ public enum Workload {
             Latency::spread),
     HIGHEST_RATE(
             "highest_rate",
-            "kcat sends records of 1 KB as fast as it goes, without idempotence, after 2 GB of warm-up",
+            "kcat sends records of 1 KB as fast as it goes, without idempotence",
             HighestRate.METRICS,
             HighestRate::new),
     SERVICES_50(
@@ -119,6 +119,11 @@ public enum Workload {
             "8 share consumers drain records of 1 KB from 2 partitions",
             QueueDrain.METRICS,
             QueueDrain::new),
+    QUIET_WAIT(
+            "mixed",
+            "a quiet application's waits beside the uneven load of one seed",
+            QuietWait.METRICS,
+            QuietWait::new),
     QUOTA(
             "quota",
             "a producer sends as fast as its quota of 5 MB/s allows, beside one with 500 records/s",
@@ -144,6 +149,11 @@ public enum Workload {
             "the 200th member joins a consumer group over 2,000 partitions",
             Groups.REBALANCE_METRICS,
             Groups::rebalance),
+    CRASH_START(
+            "crash_start",
+            "kill -9 of a broker with 4 GB and more in 12 partitions, and its start",
+            CrashStart.METRICS,
+            CrashStart::new),
     FAILOVER(
             "failover",
             "kill -9 of a broker under 1,000 records/s over 50 partitions, idempotent producer; then everything is read back",
@@ -208,7 +218,7 @@ public enum Workload {
 
     /** The cluster that a workload runs on. */
     public enum Cluster {
-        /** One for all such workloads and all rounds, which waits while other systems take their turns. */
+        /** One for all such workloads and all rounds. No other system runs meanwhile. */
         WARM,
         /** The same on modelled volumes and lines, in plaintext. */
         MODELLED,
@@ -260,8 +270,16 @@ public enum Workload {
 
     public Cluster cluster() {
         return switch (this) {
-            case STEADY_6K, CONSUME_1K, HIGHEST_RATE, SERVICES_50, TRANSACTIONS_1, TRANSACTIONS_16, SHARE_8, FAILOVER ->
-                Cluster.WARM;
+            case STEADY_6K,
+                    CONSUME_1K,
+                    HIGHEST_RATE,
+                    SERVICES_50,
+                    TRANSACTIONS_1,
+                    TRANSACTIONS_16,
+                    SHARE_8,
+                    QUIET_WAIT,
+                    CRASH_START,
+                    FAILOVER -> Cluster.WARM;
             case VOLUME_16K, VOLUME_2K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
             case TLS_1K -> Cluster.SECURED;
             case PARTITIONS_10K, TOPICS_3K, TOPICS_SERIES, TOPICS_30K, PARTITIONS_50K -> Cluster.EMPTY;
@@ -283,7 +301,8 @@ public enum Workload {
 
     /** Says why this machine cannot run it, if a program is missing. */
     public Optional<String> missingProgram() {
-        String needed = this == HIGHEST_RATE ? "kcat" : cluster() == Cluster.MODELLED ? "gcc" : null;
+        String needed =
+                this == HIGHEST_RATE || this == CRASH_START ? "kcat" : cluster() == Cluster.MODELLED ? "gcc" : null;
         return Optional.ofNullable(needed)
                 .filter(program -> !Programs.isInstalled(program))
                 .map(program -> "%s needs %s on the PATH; install it, such as with apt install %2$s"
@@ -293,14 +312,14 @@ public enum Workload {
     /** How many GB brokers may keep of it together; most do not keep one. A fast machine sends more in the same time. */
     public double mostGb(double scale) {
         return switch (this) {
-            case STEADY_6K, HIGHEST_RATE, LONG_LINE -> 12 * Math.min(1, 2 * scale);
+            case STEADY_6K, HIGHEST_RATE, TRANSACTIONS_16, LONG_LINE -> 12 * Math.min(1, 2 * scale);
             case LATENCY_FRACTIONS -> 30 * Math.min(1, 2 * scale);
             case PRODUCE_1K -> 18 * scale;
             case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K -> 6 * scale;
-            case SHARE_8 -> 8 * scale;
+            case SHARE_8, CRASH_START -> 8 * scale;
             case LAGGING_READERS -> 35 * Math.min(1, 2 * scale);
             case LATENCY_CURVE -> 15 * Math.min(1, 2 * scale);
-            case TRANSACTIONS_16, VOLUME_2K -> 4 * Math.min(1, 2 * scale);
+            case VOLUME_2K -> 4 * Math.min(1, 2 * scale);
             default -> 0;
         };
     }
@@ -310,9 +329,9 @@ public enum Workload {
         return cluster().outlivesRounds() || this == LATENCY_FRACTIONS || this == SPREAD_300;
     }
 
-    /** Whether it leaves its cluster's last broker dead. */
+    /** Whether it kills its cluster's last broker. */
     public boolean killsBroker() {
-        return this == FAILOVER || this == PARTITIONS_50K || this == PARTITIONS_100K;
+        return this == CRASH_START || this == FAILOVER || this == PARTITIONS_50K || this == PARTITIONS_100K;
     }
 
     /** When a comparison gives it up: about three times what it takes on two cores. */
@@ -326,6 +345,11 @@ public enum Workload {
                     default -> 10;
                 };
         return Duration.ofMinutes(Math.round(minutes * Math.max(1, 2 * scale)));
+    }
+
+    /** When a comparison gives up its warm-up. */
+    public Duration warmUpBound(double scale) {
+        return bound(scale).plus(WarmUp.LIMIT);
     }
 
     /** Returns a measurement for one cluster, which the caller closes. */

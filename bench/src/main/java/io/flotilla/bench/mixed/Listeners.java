@@ -1,40 +1,27 @@
 package io.flotilla.bench.mixed;
 
 import io.flotilla.bench.cluster.BenchCluster;
+import io.flotilla.bench.cluster.Security;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.mixed.client.Access;
 import io.flotilla.bench.mixed.client.Endpoints;
-import io.flotilla.client.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Gives the brokers of any system a listener for each {@link Access}. Between themselves they stay in plaintext. */
-final class Listeners {
+public final class Listeners {
     /** In the order of a broker's spare ports. */
     private static final List<Access> SECURED = List.of(Access.TLS, Access.PLAIN, Access.SCRAM);
 
-    private final String password = UUID.randomUUID().toString();
-    private final String authority;
-    private final Path keyStore;
+    private Listeners() {}
 
-    /** Writes the brokers' certificate into the directory. */
-    Listeners(Path directory) throws IOException {
-        CertificateAuthority issuer = CertificateAuthority.create("CN=Benchmark CA");
-        authority = issuer.pem();
-        keyStore = Files.writeString(
-                directory.resolve("mixed.pem"),
-                issuer.issue("CN=localhost", List.of(Endpoints.HOST), 30).pem());
-    }
-
-    /** Returns a broker's properties with the further listeners. */
-    String addTo(SystemUnderTest system, String properties, List<Integer> sparePorts) {
+    /** Returns a plaintext broker's properties with the further listeners. */
+    public static String addTo(SystemUnderTest system, Security security, String properties, List<Integer> sparePorts) {
         String listeners = SECURED.stream()
                 .map(access -> ",%s://%s:%d"
                         .formatted(access.protocol(), Endpoints.HOST, sparePorts.get(SECURED.indexOf(access))))
@@ -45,7 +32,7 @@ final class Listeners {
         return properties
                         .replaceAll("(?m)^(advertised\\.)?listeners=.*", "$0" + listeners)
                         .replaceAll("(?m)^listener\\.security\\.protocol\\.map=.*", "$0" + protocols)
-                + (system.isFlotilla() ? "inter.broker.secret=" + password + "\n" : "")
+                + (system.isFlotilla() ? "inter.broker.secret=" + security.password() + "\n" : "")
                 + """
                 ssl.keystore.type=PEM
                 ssl.keystore.location=%s
@@ -53,10 +40,10 @@ final class Listeners {
                 listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_%s="%s";
                 listener.name.sasl_ssl.sasl.enabled.mechanisms=SCRAM-SHA-256
                 listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
-                """.formatted(keyStore, Endpoints.USER, password);
+                """.formatted(security.keyStore(), Endpoints.USER, security.password());
     }
 
-    Endpoints endpoints(BenchCluster cluster) {
+    static Endpoints endpoints(BenchCluster cluster) throws IOException {
         Map<Access, List<Integer>> ports = new EnumMap<>(Map.of(Access.PLAINTEXT, cluster.clientPorts()));
         for (Access access : SECURED) {
             ports.put(
@@ -65,6 +52,8 @@ final class Listeners {
                             .mapToObj(id -> cluster.sparePorts(id).get(SECURED.indexOf(access)))
                             .toList());
         }
-        return new Endpoints(ports, cluster.metricsPorts(), authority, password);
+        Security security = cluster.programs().security();
+        return new Endpoints(
+                ports, cluster.metricsPorts(), Files.readString(security.authority()), security.password());
     }
 }

@@ -30,15 +30,12 @@ final class Player {
             "-XX:Tier4CompileThreshold=100000",
             "-XX:Tier4BackEdgeThreshold=200000");
 
-    private final ObjectMapper json = new ObjectMapper();
     private final Programs programs;
-    private final Listeners listeners;
     private final String heap;
     private final int seconds;
 
-    Player(Programs programs, String heap, int seconds) throws IOException {
+    Player(Programs programs, String heap, int seconds) {
         this.programs = programs;
-        this.listeners = new Listeners(programs.directory());
         this.heap = heap;
         this.seconds = seconds;
     }
@@ -46,12 +43,12 @@ final class Player {
     /** @throws CommandException if the brokers do not start */
     Play play(SeedPlan plan, SystemUnderTest system) throws IOException {
         PropertiesEditor editor = (id, properties, sparePorts) ->
-                listeners.addTo(system, properties, sparePorts) + plan.brokerProperties();
+                Listeners.addTo(system, programs.security(), properties, sparePorts) + plan.brokerProperties();
         try (BenchCluster cluster = BenchCluster.start(system, programs, heap, editor, false)) {
             List<String> problems = new ArrayList<>();
             Optional<Outcome> outcome = Optional.empty();
             try {
-                outcome = Optional.of(runLoad(plan, cluster));
+                outcome = Optional.of(runLoad(plan, cluster, seconds));
             } catch (CommandException e) {
                 problems.add("the load did not finish: " + e.getMessage());
             }
@@ -68,10 +65,13 @@ final class Player {
         }
     }
 
-    private Outcome runLoad(SeedPlan plan, BenchCluster cluster) throws IOException {
+    /** @throws CommandException if the load does not finish */
+    static Outcome runLoad(SeedPlan plan, BenchCluster cluster, int seconds) throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        Programs programs = cluster.programs();
         Path endpoints = programs.directory().resolve("endpoints.json");
         Path outcome = programs.directory().resolve("outcome.json");
-        json.writeValue(endpoints.toFile(), listeners.endpoints(cluster));
+        json.writeValue(endpoints.toFile(), Listeners.endpoints(cluster));
         int limit = MixedLoad.SET_UP_SECONDS + seconds + (int) Run.GRACE.toSeconds() + AUDIT_SECONDS;
         programs.ownProgram(LOAD_OPTIONS, MixedLoad.class, limit, plan.seed(), seconds, endpoints, outcome);
         return json.readValue(outcome.toFile(), Outcome.class);

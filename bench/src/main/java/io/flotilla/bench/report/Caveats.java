@@ -3,15 +3,17 @@ package io.flotilla.bench.report;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Latency;
 import io.flotilla.bench.load.SteadyLoad;
+import io.flotilla.bench.load.WarmUp;
 import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.bench.load.clients.ServicesLoad;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Marks CPU and latency figures of unsettled JVMs or of a system that fell behind, and each p99 of less than a minute in all. */
+/** Marks the figures of a system that had not settled or fell behind, and each p99 of less than a minute in all. */
 @NullMarked
 final class Caveats {
     private static final Pattern CPU_OR_LATENCY = Pattern.compile("cpu_|p50|p99|avg_ms");
@@ -23,29 +25,48 @@ final class Caveats {
 
     /** Returns what to append to a figure, such as {@code " [unsettled]"}; empty if it needs no mark. */
     static String of(Comparison comparison, SystemUnderTest system, String workload, String key) {
-        if (!CPU_OR_LATENCY.matcher(key).find()) {
-            return "";
-        }
-        // A workload with several measurements has keys such as p99_ms@half, or consume_cpu_s_per_gb.
-        String prefix = key.startsWith("consume_") ? "consume_" : "";
-        String suffix = key.contains("@") ? key.substring(key.indexOf('@')) : "";
-        List<Double> compiling = comparison.figures(system.option(), workload, prefix + Jvms.COMPILING + suffix);
-        List<Double> seconds = comparison.figures(system.option(), workload, prefix + Jvms.SECONDS + suffix);
-        if (compiling.isEmpty() || seconds.isEmpty()) {
-            return " [unchecked]";
+        boolean sensitive = CPU_OR_LATENCY.matcher(key).find();
+        Optional<Boolean> settled = settled(comparison, system, workload, key);
+        if (settled.isEmpty()) {
+            return sensitive ? " [unchecked]" : "";
         }
         List<String> marks = new ArrayList<>();
-        if (fellBehind(comparison, system, workload, suffix)) {
+        if (sensitive && fellBehind(comparison, system, workload, suffix(key))) {
             marks.add("behind");
         }
-        if (Spread.of(compiling).max() > Jvms.SETTLED_PCT) {
+        if (!settled.get()) {
             marks.add("unsettled");
         }
-        if (key.contains("p99")
-                && seconds.stream().mapToDouble(Double::doubleValue).sum() < LEAST_P99_SECONDS) {
+        double seconds = comparison.figures(system.option(), workload, beside(key, Jvms.SECONDS)).stream()
+                .mapToDouble(Double::doubleValue)
+                .sum();
+        if (key.contains("p99") && seconds < LEAST_P99_SECONDS) {
             marks.add("under a minute");
         }
         return marks.isEmpty() ? "" : " " + marks;
+    }
+
+    /**
+     * Whether a system had settled in all rounds; empty if the workload does not check. Without a {@link WarmUp}, the compilers must have
+     * been nearly idle.
+     */
+    static Optional<Boolean> settled(Comparison comparison, SystemUnderTest system, String workload, String key) {
+        List<Double> warmUps = comparison.figures(system.option(), workload, WarmUp.SETTLED);
+        if (!warmUps.isEmpty()) {
+            return Optional.of(!warmUps.contains(0.0));
+        }
+        return comparison.figures(system.option(), workload, beside(key, Jvms.COMPILING)).stream()
+                .max(Double::compare)
+                .map(compiling -> compiling <= Jvms.SETTLED_PCT);
+    }
+
+    /** A workload with several measurements has keys such as p99_ms@half, or consume_cpu_s_per_gb. */
+    private static String beside(String key, String figure) {
+        return (key.startsWith("consume_") ? "consume_" : "") + figure + suffix(key);
+    }
+
+    private static String suffix(String key) {
+        return key.contains("@") ? key.substring(key.indexOf('@')) : "";
     }
 
     /** Whether a system did not keep up with a paced load in some round. */

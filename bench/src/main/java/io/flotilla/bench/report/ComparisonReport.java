@@ -3,6 +3,7 @@ package io.flotilla.bench.report;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Control;
 import io.flotilla.bench.load.Metric;
+import io.flotilla.bench.load.WarmUp;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.load.clients.Jvms;
 import io.flotilla.bench.report.Comparison.Run;
@@ -92,6 +93,7 @@ public final class ComparisonReport {
     private Optional<Rows> control() {
         List<Metric> metrics = new ArrayList<>(Control.METRICS);
         metrics.add(new Metric(Jvms.COMPILER_SHARE, "compiling, % of brokers' CPU"));
+        metrics.add(WarmUp.SECONDS);
         List<List<String>> rows = new ArrayList<>();
         for (Workload workload : Workload.values()) {
             if (!worstRounds(workload, Control.CPU_STALL).isEmpty()) {

@@ -8,10 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The table of a comparison: for each metric the median and range of each system, then the ratio of the medians of each Flotilla
- * system to each of its rivals.
+ * system to each of its rivals. A ratio to Kafka needs both systems to have settled.
  */
 public final class ComparisonTable {
     private final Comparison comparison;
@@ -59,10 +60,17 @@ public final class ComparisonTable {
         }
         for (SystemUnderTest flotilla : flotillas) {
             for (SystemUnderTest rival : rivals) {
-                row.add(ratio(
-                        comparison.figures(flotilla.option(), workload, metric.key()),
-                        comparison.figures(rival.option(), workload, metric.key()),
-                        metric));
+                boolean fair = !rival.isKafka()
+                        || Stream.of(flotilla, rival)
+                                .allMatch(system -> Caveats.settled(comparison, system, workload, metric.key())
+                                        .orElse(false));
+                row.add(
+                        !fair
+                                ? "-"
+                                : ratio(
+                                        comparison.figures(flotilla.option(), workload, metric.key()),
+                                        comparison.figures(rival.option(), workload, metric.key()),
+                                        metric));
             }
         }
         return row;

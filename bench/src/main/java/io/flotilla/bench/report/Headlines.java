@@ -5,6 +5,7 @@ import static io.flotilla.bench.cluster.SystemUnderTest.KAFKA;
 
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.mixed.RepeatedSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -26,21 +27,21 @@ final class Headlines {
             return "The last run measured none of the headline figures reliably on both Flotilla and Kafka.";
         }
         String kafka = ("Kafka " + comparison.settings().getOrDefault("kafka", "")).strip();
-        return "Three brokers and the load share one machine (%s). Records have 1 KB. Flotilla syncs every record; %s by default does not. Figures are medians of alternating rounds, with their range.\n\n"
+        return "Three brokers and the load share one machine (%s). Records have 1 KB. Flotilla syncs every record; %s by default does not. Each system ran alone, and was warmed up until it stopped improving. Figures are medians with their range.\n\n"
                         .formatted(comparison.machine().cpu(), kafka)
                 + new Rows(List.of("", "Flotilla", "Kafka"), rows).markdown();
     }
 
     private List<List<String>> rows() {
         add("Highest rate from kcat" + diskRate(), Workload.HIGHEST_RATE, "mb_s", "MB/s");
-        add("One consumer's rate", Workload.CONSUME_1K, "mb_s", "MB/s");
         add("Transactions of 16 producers", Workload.TRANSACTIONS_16, "commits_s", "commits/s");
-        add("A queue with 8 consumers", Workload.SHARE_8, "records_s", "records/s");
         add("Brokers' CPU for 100 small clients", Workload.SERVICES_50, "cpu_s_per_gb", "s/GB");
         add("Brokers' CPU at 6,000 records/s", Workload.STEADY_6K, "cpu_s_per_gb", "s/GB");
         add("p99 latency at 6,000 records/s", Workload.STEADY_6K, "p99_ms", "ms");
         add("Memory per broker at 6,000 records/s", Workload.STEADY_6K, "rss_mb_per_broker", "MiB");
         add("Disk writes per replica at 6,000 records/s", Workload.STEADY_6K, "disk_bytes_per_byte", "bytes per byte");
+        add("A quiet producer's longest wait beside bursts", Workload.QUIET_WAIT, RepeatedSeed.LONGEST_ACK, "ms");
+        add("Start after `kill -9` with gigabytes in active segments", Workload.CRASH_START, "serving_s", "s");
         add("Longest gap in acknowledgements after `kill -9`", Workload.FAILOVER, "gap_ms_max", "ms");
         return rows;
     }

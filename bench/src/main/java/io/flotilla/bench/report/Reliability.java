@@ -6,7 +6,6 @@ import static io.flotilla.bench.cluster.SystemUnderTest.KAFKA;
 import io.flotilla.bench.cluster.SystemUnderTest;
 import io.flotilla.bench.load.Control;
 import io.flotilla.bench.load.Workload;
-import io.flotilla.bench.load.clients.Jvms;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.NullMarked;
 record Reliability(Comparison comparison, Workload workload, String key) {
     private static final int MIN_ROUNDS = 3;
     private static final double MAX_DEVIATION = 0.25;
-    private static final double MAX_COMPILER_SHARE_PCT = 20;
 
     /** A stall of 1 % of a round would set its p99. This is half of that. */
     private static final double MAX_STALL_MS = 100;
@@ -28,24 +26,14 @@ record Reliability(Comparison comparison, Workload workload, String key) {
         Spread ours = Spread.of(rounds(FLOTILLA, key));
         Spread theirs = Spread.of(rounds(KAFKA, key));
         boolean farApart = 2 * ours.max() < theirs.min() || 2 * theirs.max() < ours.min();
-        boolean coldRate = key.endsWith("_s") && !(isWarm(FLOTILLA) && isWarm(KAFKA));
-        return farApart || (isNarrow(ours) && isNarrow(theirs) && !coldRate);
+        return farApart || (isNarrow(ours) && isNarrow(theirs));
     }
 
     private boolean isSound(SystemUnderTest system) {
-        if (rounds(system, key).size() < MIN_ROUNDS || Caveats.fellBehind(comparison, system, workload.option(), "")) {
-            return false;
-        }
-        boolean unmarked =
-                Caveats.of(comparison, system, workload.option(), key).isEmpty();
-        if (key.startsWith("cpu_")) {
-            return unmarked || (!rounds(system, Jvms.COMPILER_SHARE).isEmpty() && isWarm(system));
-        }
-        return unmarked && !(key.contains("p99") && stalled(system));
-    }
-
-    private boolean isWarm(SystemUnderTest system) {
-        return comparison.median(system, workload, Jvms.COMPILER_SHARE).orElse(0) <= MAX_COMPILER_SHARE_PCT;
+        return rounds(system, key).size() >= MIN_ROUNDS
+                && !Caveats.fellBehind(comparison, system, workload.option(), "")
+                && Caveats.of(comparison, system, workload.option(), key).isEmpty()
+                && !(key.contains("p99") && stalled(system));
     }
 
     private boolean stalled(SystemUnderTest system) {

@@ -100,7 +100,7 @@ class ComparisonReportTest {
                         diskMs,
                         "control_stolen_pct",
                         2.0,
-                        "control_waiting_pct",
+                        "control_checksum_us",
                         3.0));
     }
 

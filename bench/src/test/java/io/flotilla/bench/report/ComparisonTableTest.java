@@ -39,6 +39,24 @@ class ComparisonTableTest {
     }
 
     @Test
+    void aRateHasNoRatioUntilKafkaHasSettled() {
+        assertThat(commitsRow(0)).endsWith("600", "200 [unsettled]", "-");
+        assertThat(commitsRow(1)).endsWith("600", "200", "3.00x");
+    }
+
+    private static List<String> commitsRow(double kafkaSettled) {
+        List<Run> runs = List.of(commits("flotilla", 600, 1), commits("kafka", 200, kafkaSettled));
+        List<SystemUnderTest> systems = List.of(SystemUnderTest.FLOTILLA, SystemUnderTest.KAFKA);
+        return ComparisonTable.of(new Comparison(null, "", Map.of(), runs), systems, List.of(Workload.TRANSACTIONS_16))
+                .rows()
+                .get(0);
+    }
+
+    private static Run commits(String system, double rate, double settled) {
+        return new Run(1, system, Map.of("transactions_16", Map.of("commits_s", rate, "settled", settled)), Map.of());
+    }
+
+    @Test
     void anotherFlotillaIsARival() {
         List<Run> runs =
                 List.of(run(1, SystemUnderTest.FLOTILLA, 90, 10), run(1, SystemUnderTest.FLOTILLA_OTHER, 60, 20));
@@ -66,8 +84,8 @@ class ComparisonTableTest {
 
         assertThat(rows.rows())
                 .contains(
-                        List.of("latency_curve", "p99_ms@4000", "ms", "5 [unchecked]", "50 [unchecked]", "0.10x"),
-                        List.of("latency_curve", "p99_ms@16000", "ms", "20 [unchecked]", "40 [unchecked]", "0.50x"));
+                        List.of("latency_curve", "p99_ms@4000", "ms", "5 [unchecked]", "50 [unchecked]", "-"),
+                        List.of("latency_curve", "p99_ms@16000", "ms", "20 [unchecked]", "40 [unchecked]", "-"));
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.flotilla.bench.load.clients;
 import io.flotilla.bench.cluster.ClientSettings;
 import io.flotilla.bench.cluster.ProcessFigures;
 import io.flotilla.bench.cluster.ResidentLoad;
-import io.flotilla.bench.cluster.ResidentLoad.Request;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +41,6 @@ public final class ServicesLoad {
     public static final String TIMELY_SHARE = "timely_share";
 
     private static final int RECORD_BYTES = 1024;
-    private static final int WARM_UP_REPETITION_SECONDS = 5;
     private static final int TIMEOUT_SECONDS = 120;
 
     private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
@@ -55,9 +53,6 @@ public final class ServicesLoad {
     private final byte[] payload = new byte[RECORD_BYTES];
     private final Jvms jvms;
     private final int recordsPerSecond;
-
-    /** Resting consumers stay in their groups, but do not fetch. */
-    private volatile boolean resting;
 
     private ServicesLoad(Jvms jvms, int recordsPerSecond) {
         this.jvms = jvms;
@@ -73,16 +68,7 @@ public final class ServicesLoad {
     public static void main(String[] arguments) throws Exception {
         ServicesLoad load = new ServicesLoad(Jvms.parse(arguments[1]), Integer.parseInt(arguments[2]));
         load.connect(arguments[0]);
-        ResidentLoad.serve(load::answer);
-    }
-
-    private Map<String, Double> answer(Request request, int seconds) throws Exception {
-        resting = request == Request.REST;
-        return switch (request) {
-            case WARM_UP -> jvms.warmUp(seconds, () -> exchange(Math.min(seconds, WARM_UP_REPETITION_SECONDS)));
-            case MEASURE -> jvms.settled(1, () -> measure(seconds));
-            case REST -> Map.of();
-        };
+        ResidentLoad.serve(seconds -> load.jvms.settled(1, () -> load.measure(seconds)));
     }
 
     private Map<String, Double> measure(int seconds) throws TimeoutException, InterruptedException {
@@ -132,11 +118,6 @@ public final class ServicesLoad {
             consumer.subscribe(List.of(topic));
             int counted = 0;
             while (true) {
-                if (resting) {
-                    consumer.pause(consumer.assignment());
-                } else {
-                    consumer.resume(consumer.paused());
-                }
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(500))) {
                     latencies.add(
                             System.nanoTime() - ByteBuffer.wrap(record.value()).getLong());

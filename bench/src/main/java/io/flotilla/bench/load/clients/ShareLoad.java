@@ -51,7 +51,7 @@ public final class ShareLoad {
     /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, records in the topic. */
     public static void main(String[] arguments) throws Exception {
         AtomicInteger requests = new AtomicInteger();
-        ResidentLoad.serve((request, seconds) -> {
+        ResidentLoad.serve(seconds -> {
             Properties settings =
                     ClientSettings.of(arguments[0], Map.of("group.id", group(requests.getAndIncrement())));
             return new ShareLoad(Jvms.parse(arguments[1]), Long.parseLong(arguments[2])).drain(settings, seconds);

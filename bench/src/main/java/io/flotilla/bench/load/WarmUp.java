@@ -1,0 +1,92 @@
+package io.flotilla.bench.load;
+
+import io.flotilla.bench.load.clients.Jvms;
+import io.flotilla.bench.load.clients.Stopwatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/** Repeats a load until its figure stops improving. Not thread-safe. */
+@NullMarked
+public final class WarmUp {
+    /** The figure that is 1 if the warm-up ended because the system had settled, and 0 if the time ran out. */
+    public static final String SETTLED = "settled";
+
+    public static final Metric SECONDS = new Metric("warm_up_s", "warm-up, s");
+
+    /** On two cores, Kafka needs about half of this. */
+    static final Duration LIMIT = Duration.ofMinutes(10);
+
+    /** The median of so many repetitions ignores one that the machine disturbed. */
+    private static final int SPAN = 3;
+
+    private static final double LEAST_GAIN = 0.03;
+
+    /** A figure can stand still for a minute while the compilers work through their queues. */
+    private static final double MAX_COMPILER_SHARE_PCT = 10;
+
+    /** Which way a figure improves. */
+    enum Better {
+        HIGHER,
+        LOWER
+    }
+
+    private final String key;
+    private final Better better;
+    private final List<Map<String, Double>> repetitions = new ArrayList<>();
+
+    /** @param key of the figure to watch */
+    WarmUp(String key, Better better) {
+        this.key = key;
+        this.better = better;
+    }
+
+    /**
+     * Saves {@link #SETTLED} and {@link #SECONDS} in the target's step. A smoke run gets one repetition.
+     *
+     * @param load about 20 s of it; returns the watched figure and {@link Jvms#COMPILER_SHARE}
+     */
+    void run(Target target, Jvms.Window<IOException> load) throws IOException {
+        Stopwatch stopwatch = new Stopwatch();
+        int limitSeconds = target.count(target.seconds((int) LIMIT.toSeconds(), 1), 0);
+        do {
+            Map<String, Double> figures = load.measure();
+            add(figures);
+            target.step()
+                    .progress(String.format(
+                            Locale.ROOT,
+                            "%s %.1f, compilers take %.0f %% of the brokers' CPU",
+                            key,
+                            figures.get(key),
+                            figures.get(Jvms.COMPILER_SHARE)));
+        } while (!isSettled() && stopwatch.seconds() < limitSeconds);
+        target.step().save(Map.of(SETTLED, isSettled() ? 1.0 : 0.0, SECONDS.key(), stopwatch.seconds()));
+    }
+
+    void add(Map<String, Double> figures) {
+        repetitions.add(figures);
+    }
+
+    boolean isSettled() {
+        int end = repetitions.size();
+        if (end < 2 * SPAN) {
+            return false;
+        }
+        double change = median(key, end) / median(key, end - SPAN) - 1;
+        double gain = better == Better.HIGHER ? change : -change;
+        return gain < LEAST_GAIN && median(Jvms.COMPILER_SHARE, end) <= MAX_COMPILER_SHARE_PCT;
+    }
+
+    private double median(String figure, int end) {
+        return repetitions.subList(end - SPAN, end).stream()
+                .map(figures -> Objects.requireNonNull(figures.get(figure), figure))
+                .sorted()
+                .toList()
+                .get(SPAN / 2);
+    }
+}
