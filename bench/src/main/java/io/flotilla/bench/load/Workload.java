@@ -120,7 +120,7 @@ public enum Workload {
             QueueDrain.METRICS,
             QueueDrain::new),
     QUIET_WAIT(
-            "mixed",
+            "quiet_wait",
             "a quiet application's waits beside the uneven load of one seed",
             QuietWait.METRICS,
             QuietWait::new),
