@@ -121,6 +121,7 @@ final class Session implements AutoCloseable {
         Workload.Cluster kind = workloads.get(0).cluster();
         if (!smoke
                 && (kind == Workload.Cluster.WARM
+                        || kind == Workload.Cluster.TRANSACTIONAL
                         || kind == Workload.Cluster.SHARED
                         || kind == Workload.Cluster.SECURED)) {
             programs.fillMemory();
@@ -133,7 +134,7 @@ final class Session implements AutoCloseable {
             return BenchCluster.start(system, programs, heap, editor, false);
         }
         return switch (kind) {
-            case WARM, SHARED -> start(system, programs, heap, QUICK_DELETION, false);
+            case WARM, TRANSACTIONAL, SHARED -> start(system, programs, heap, QUICK_DELETION, false);
             case MODELLED -> start(system, programs.secured(false), heap, QUICK_DELETION, true);
             case SECURED -> start(system, programs.secured(true), heap, "", false);
             case EMPTY -> start(system, programs, heap, "", false);

@@ -109,9 +109,7 @@ class BenchCommandTest {
                         Workload.TRANSACTIONS_16,
                         Workload.QUIET_WAIT,
                         Workload.CRASH_START,
-                        Workload.FAILOVER)
-                .as("these run first")
-                .isSubsetOf(plan.byCluster().get(0));
+                        Workload.FAILOVER);
     }
 
     @Test

@@ -28,7 +28,7 @@ public final class WarmUp {
     private static final double LEAST_GAIN = 0.03;
 
     /** A figure can stand still for a minute while the compilers work through their queues. */
-    private static final double MAX_COMPILER_SHARE_PCT = 10;
+    public static final double MAX_COMPILER_SHARE_PCT = 10;
 
     /** Which way a figure improves. */
     enum Better {

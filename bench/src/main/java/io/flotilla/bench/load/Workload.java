@@ -220,6 +220,8 @@ public enum Workload {
     public enum Cluster {
         /** One for all such workloads and all rounds. No other system runs meanwhile. */
         WARM,
+        /** The same for transactions alone. Every idle partition that other loads leave behind slows Kafka's followers. */
+        TRANSACTIONAL,
         /** The same on modelled volumes and lines, in plaintext. */
         MODELLED,
         /** One for all such workloads of a round, which warm it up for each other. */
@@ -232,7 +234,7 @@ public enum Workload {
         LARGE;
 
         public boolean outlivesRounds() {
-            return this == WARM || this == MODELLED;
+            return this == WARM || this == TRANSACTIONAL || this == MODELLED;
         }
     }
 
@@ -270,16 +272,9 @@ public enum Workload {
 
     public Cluster cluster() {
         return switch (this) {
-            case STEADY_6K,
-                    CONSUME_1K,
-                    HIGHEST_RATE,
-                    SERVICES_50,
-                    TRANSACTIONS_1,
-                    TRANSACTIONS_16,
-                    SHARE_8,
-                    QUIET_WAIT,
-                    CRASH_START,
-                    FAILOVER -> Cluster.WARM;
+            case STEADY_6K, CONSUME_1K, HIGHEST_RATE, SERVICES_50, SHARE_8, QUIET_WAIT, CRASH_START, FAILOVER ->
+                Cluster.WARM;
+            case TRANSACTIONS_1, TRANSACTIONS_16 -> Cluster.TRANSACTIONAL;
             case VOLUME_16K, VOLUME_2K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
             case TLS_1K -> Cluster.SECURED;
             case PARTITIONS_10K, TOPICS_3K, TOPICS_SERIES, TOPICS_30K, PARTITIONS_50K -> Cluster.EMPTY;

@@ -53,7 +53,10 @@ final class Caveats {
     static Optional<Boolean> settled(Comparison comparison, SystemUnderTest system, String workload, String key) {
         List<Double> warmUps = comparison.figures(system.option(), workload, WarmUp.SETTLED);
         if (!warmUps.isEmpty()) {
-            return Optional.of(!warmUps.contains(0.0));
+            // Compilers can pause long enough to end a warm-up, and then go on.
+            List<Double> shares = comparison.figures(system.option(), workload, Jvms.COMPILER_SHARE);
+            boolean compiling = !shares.isEmpty() && Spread.of(shares).median() > WarmUp.MAX_COMPILER_SHARE_PCT;
+            return Optional.of(!warmUps.contains(0.0) && !compiling);
         }
         return comparison.figures(system.option(), workload, beside(key, Jvms.COMPILING)).stream()
                 .max(Double::compare)

@@ -18,6 +18,8 @@ class ReliabilityTest {
         "mb_s, 100 100, '', false",
         "mb_s, 70 100 100, '', false",
         "mb_s, 9 9 9, settled=0, false",
+        "mb_s, 9 9 9, settled=1 compiler_share_pct=12, false",
+        "mb_s, 9 9 9, settled=1 compiler_share_pct=8, true",
         "gap_ms_max, 2 3 9, '', true",
         "p99_ms, 9 9 9, '', true",
         "p99_ms, 9 9 9, control_disk_stall_ms=300, false",
