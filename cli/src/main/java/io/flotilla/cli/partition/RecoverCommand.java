@@ -170,7 +170,9 @@ final class RecoverCommand implements Runnable {
                         recovery.name(),
                         recovery.survivor(),
                         forced.term(),
-                        last < first ? "has no records" : "serves offsets " + first + " to " + last);
+                        last >= first
+                                ? "serves offsets " + first + " to " + last
+                                : recovery.isMetadata() ? "starts a new metadata log" : "has no records");
         out().flush();
     }
 

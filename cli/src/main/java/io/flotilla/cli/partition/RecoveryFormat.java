@@ -179,6 +179,12 @@ final class RecoveryFormat {
         if (!emptied.isEmpty()) {
             out.println("If a disk that " + brokers(emptied) + " had before still works, start on that instead.");
         }
+        if (all && needed.get(0).isMetadata() && !needed.get(0).beginsAnew()) {
+            out.println(
+                    "This list may be incomplete: a broker that restarted opens its partitions only once the metadata has a leader."
+                            + " --all recovers those too, and they can lose records. To preview them first, recover "
+                            + needed.get(0).name() + " alone, and repeat this command.");
+        }
         String names = all ? "--all" : needed.stream().map(Recovery::name).collect(Collectors.joining(" "));
         out.println("Then: flotilla partition recover --unsafe --yes " + names);
         out.flush();

@@ -315,6 +315,30 @@ class ExplainTest {
     }
 
     @Test
+    void aPreviewOfAllSaysThatItMayLackPartitionsWhileTheMetadataHasNoLeader() {
+        now.unreachable(1).with(2, open(3, -1, 101)).unreachable(3);
+        Recovery topic = Recovery.needed(now.reports()).get(0);
+        Recovery metadata = new Recovery(
+                "__cluster_metadata",
+                0,
+                topic.quorum(),
+                topic.survivors(),
+                topic.survivor(),
+                topic.lost(),
+                topic.untold());
+
+        assertThat(advice(metadata, true)).contains("may be incomplete", "recover __cluster_metadata-0 alone");
+        assertThat(advice(metadata, false)).doesNotContain("may be incomplete");
+        assertThat(advice(topic, true)).doesNotContain("may be incomplete");
+    }
+
+    private static String advice(Recovery recovery, boolean all) {
+        StringWriter text = new StringWriter();
+        RecoveryFormat.printAdvice(List.of(recovery), all, new PrintWriter(text));
+        return text.toString();
+    }
+
+    @Test
     void recoveryChoosesTheSurvivorThatWouldWinAnElection() throws IOException {
         List<Integer> five = List.of(1, 2, 3, 4, 5);
         now.unreachable(1)
