@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Retention, compaction and rolling restarts under load. At the end nothing acknowledged is missing, replicas are equal, and
- * brokers hold no more memory and no more files than they did. Half a minute in every build; {@code mvn -Psoak verify} has half an hour.
+ * brokers hold no more memory and no more files than they did. Half a minute in the full suite; {@code mvn -Psoak verify} has half an hour.
  */
 @Tag("full")
 final class SoakTest {
