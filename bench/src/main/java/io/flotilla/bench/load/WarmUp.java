@@ -19,7 +19,7 @@ public final class WarmUp {
 
     public static final Metric SECONDS = new Metric("warm_up_s", "warm-up, s");
 
-    /** On two cores, Kafka needs about half of this. */
+    /** On two cores, Kafka needs 3 to 9 minutes. */
     static final Duration LIMIT = Duration.ofMinutes(10);
 
     /** The median of so many repetitions ignores one that the machine disturbed. */

@@ -220,7 +220,7 @@ public enum Workload {
     public enum Cluster {
         /** One for all such workloads and all rounds. No other system runs meanwhile. */
         WARM,
-        /** The same for transactions alone. Every idle partition that other loads leave behind slows Kafka's followers. */
+        /** The same for transactions alone. Kafka reaches a lower rate on a cluster that other loads have used. */
         TRANSACTIONAL,
         /** The same on modelled volumes and lines, in plaintext. */
         MODELLED,
