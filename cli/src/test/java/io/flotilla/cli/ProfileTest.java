@@ -182,6 +182,19 @@ class ProfileTest extends CommandFixture {
     }
 
     @Test
+    void javasNameWinsOverLibrdkafkasWithAWarning() throws IOException {
+        Path both = file("bootstrap.servers=" + first.bootstrap() + "\nmetadata.broker.list=" + second.bootstrap());
+        String warning = "metadata.broker.list is ignored, because bootstrap.servers has another value";
+
+        assertThat(output("topic list --command-config " + both)).isEqualTo("first");
+        assertThat(err()).contains("warning: ", warning);
+
+        output("profile create a --command-config " + both);
+        assertThat(err()).contains("warning: " + warning);
+        assertThat(output("topic list --profile a")).isEqualTo("first");
+    }
+
+    @Test
     void anHttpPortGetsAHint() throws Exception {
         try (ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             FutureTask<Socket> answered = new FutureTask<>(() -> {

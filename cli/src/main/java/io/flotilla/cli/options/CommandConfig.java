@@ -63,6 +63,9 @@ public final class CommandConfig {
     /** For messages: the names in the file of the properties that were translated. */
     private final Map<String, String> writtenNames = new TreeMap<>();
 
+    /** These only cause warnings: Java's name counts, as it does for Kafka's tools. */
+    private final List<String> contradictions = new ArrayList<>();
+
     /** Kept, so that all clients of a command share one token. */
     private volatile @Nullable RenewingToken tokens;
 
@@ -74,15 +77,12 @@ public final class CommandConfig {
     CommandConfig(Path file, @Nullable String profile) {
         this.file = file;
         this.profile = profile;
-        LibrdkafkaNames.translate(entries(file), what -> {
-                    throw problem(what);
-                })
-                .forEach((name, entry) -> {
-                    properties.put(name, entry.value().strip());
-                    if (!name.equals(entry.name())) {
-                        writtenNames.put(name, entry.name());
-                    }
-                });
+        LibrdkafkaNames.translate(entries(file), contradictions::add).forEach((name, entry) -> {
+            properties.put(name, entry.value().strip());
+            if (!name.equals(entry.name())) {
+                writtenNames.put(name, entry.name());
+            }
+        });
     }
 
     /** Returns a file's entries under the names that it uses. */
@@ -132,7 +132,8 @@ public final class CommandConfig {
         return hints;
     }
 
-    void warnOfMisspellings(Consumer<String> warnings) {
+    void warnOfMistakes(Consumer<String> warnings) {
+        contradictions.forEach(contradiction -> warnings.accept(file + ": " + contradiction));
         misspellings(properties.keySet()).forEach(hint -> warnings.accept(file + ": " + hint));
     }
 
@@ -147,7 +148,7 @@ public final class CommandConfig {
      * @param warnings takes a sentence about the {@code ssl.*} and {@code sasl.*} settings without effect, and about each skipped key
      */
     public ClientSecurity security(Consumer<String> warnings) {
-        warnOfMisspellings(warnings);
+        warnOfMistakes(warnings);
         String protocol = protocol();
         Consumer<String> named = warning -> warnings.accept(file + ": " + warning);
         List<String> ignored = properties.keySet().stream()

@@ -68,7 +68,7 @@ public final class Registries {
 
     private Optional<RegistryClient> configured(@Nullable String option, BootstrapOption cluster) {
         if (config != null) {
-            config.warnOfMisspellings(warnings);
+            config.warnOfMistakes(warnings);
         }
         Choice choice = choose(option, cluster);
         return choice == null ? Optional.empty() : Optional.of(named(choice.origin, choice.urls));

@@ -78,7 +78,7 @@ final class ProfileCreateCommand implements Callable<Integer> {
         if (!force && profiles.exists(name)) {
             throw new CommandException("the profile " + name + " exists; add --force to replace it");
         }
-        profiles.logOut(name, warning -> spec.commandLine().getErr().println("warning: " + warning));
+        profiles.logOut(name, this::warn);
         profiles.write(name, properties);
         spec.commandLine().getOut().println("Created profile " + name + " in " + profiles.file(name));
         if (!profiles.current().equals(name)) {
@@ -88,6 +88,10 @@ final class ProfileCreateCommand implements Callable<Integer> {
             spec.commandLine().getOut().println("Log in with: flotilla profile login " + name);
         }
         return 0;
+    }
+
+    private void warn(String warning) {
+        spec.commandLine().getErr().println("warning: " + warning);
     }
 
     private Map<String, String> properties() {
@@ -112,7 +116,7 @@ final class ProfileCreateCommand implements Callable<Integer> {
             set.accept(parts[0].strip(), parts[1]);
         }
         Map<String, String> properties = new TreeMap<>();
-        LibrdkafkaNames.translate(entries, problem -> usage.require(false, problem))
+        LibrdkafkaNames.translate(entries, this::warn)
                 .forEach((key, entry) -> properties.put(key, entry.value().strip()));
         if (bootstrap != null) {
             properties.put(CommandConfig.BOOTSTRAP, bootstrap);
@@ -133,8 +137,7 @@ final class ProfileCreateCommand implements Callable<Integer> {
         usage.require(
                 properties.entrySet().stream().allMatch(entry -> entry.getKey().matches("[A-Za-z][\\w.-]*")),
                 "The name of a property may have only letters, digits, '.', '_' and '-'.");
-        CommandConfig.misspellings(properties.keySet())
-                .forEach(hint -> spec.commandLine().getErr().println("warning: " + hint));
+        CommandConfig.misspellings(properties.keySet()).forEach(this::warn);
         String address = properties.getOrDefault(CommandConfig.BOOTSTRAP, "");
         usage.require(!address.isEmpty(), "Name the cluster's brokers with --bootstrap HOST:PORT.");
         try {

@@ -88,7 +88,7 @@ public final class LibrdkafkaNames {
         } else if (agrees(name, value(javaName))) {
             entries.remove(name);
         } else {
-            problems.accept(name + " and " + javaName + " differ; remove one of them");
+            problems.accept(name + " is ignored, because " + javaName + " has another value");
         }
     }
 
@@ -157,7 +157,7 @@ public final class LibrdkafkaNames {
         if (agrees(name, options.getOrDefault(option, ""))) {
             entries.remove(name);
         } else {
-            problems.accept(name + " and the " + option + " in " + JAAS + " differ; remove one of them");
+            problems.accept(name + " is ignored, because " + JAAS + " has another " + option);
         }
     }
 

@@ -91,7 +91,7 @@ class LibrdkafkaNamesTest {
     }
 
     @Test
-    void bothSpellingsMayAgreeButNotDiffer() throws IOException {
+    void spellingsThatDifferAreReported() throws IOException {
         assertThat(translate(JAVA_LOGIN + "sasl.mechanisms=PLAIN\nsasl.username=ann\nsasl.password=one"))
                 .isEqualTo(translate(JAVA_LOGIN));
         assertThat(problems).isEmpty();
@@ -100,8 +100,8 @@ class LibrdkafkaNamesTest {
         translate(SASL + "sasl.mechanisms=PLAIN\nsasl.username=ann");
         assertThat(problems)
                 .containsExactly(
-                        "sasl.mechanisms and sasl.mechanism differ; remove one of them",
-                        "sasl.password and the password in sasl.jaas.config differ; remove one of them",
+                        "sasl.mechanisms is ignored, because sasl.mechanism has another value",
+                        "sasl.password is ignored, because sasl.jaas.config has another password",
                         "a login needs both sasl.username and sasl.password");
     }
 }
