@@ -40,7 +40,7 @@ public enum LastStop {
     public static LastStop read(FileSystem files, Path directory) throws IOException {
         String[] words;
         try {
-            words = text(files, directory).split(" ");
+            words = text(files, directory).split(" ", -1);
         } catch (NoSuchFileException e) {
             return POWER_LOST;
         }
