@@ -130,6 +130,11 @@ class CommandReferenceTest {
         return !command.subcommands().isEmpty() && !(command.userObject() instanceof Callable);
     }
 
+    /** One option is not enough to tell, because {@code bench} has a {@code --profile} of its own. */
+    private static boolean isRemote(CommandSpec command) {
+        return command.findOption("--bootstrap-server") != null && command.findOption("--profile") != null;
+    }
+
     private static Stream<String> examples(CommandSpec command) {
         return Stream.of(command.usageMessage().footer())
                 .map(example -> example.strip().replace("%%", "%"));
@@ -137,7 +142,7 @@ class CommandReferenceTest {
 
     private static String section(CommandSpec command) {
         String name = command.qualifiedName();
-        boolean isRemote = command.findOption("--profile") != null;
+        boolean isRemote = isRemote(command);
         StringBuilder text = new StringBuilder("\n" + "#".repeat(name.split(" ", -1).length) + " " + name + "\n\n");
         text.append(isRemote ? "*Remote.* " : "")
                 .append(prose(command.usageMessage().description()))
