@@ -28,6 +28,7 @@ public final class Fuzz {
             Map.entry("client-files", "io.flotilla.cli.oauth.ClientFileFuzzer"),
             Map.entry("dead-letters", "io.flotilla.client.queues.DeadLetterFuzzer"),
             Map.entry("searches", "io.flotilla.fuzz.SearchFuzzer"),
+            Map.entry("json-lines", "io.flotilla.cli.records.JsonLinesFuzzer"),
             Map.entry("times", "io.flotilla.fuzz.TimeFuzzer"),
             Map.entry("definitions", "io.flotilla.cli.apply.DefinitionsFuzzer"),
             Map.entry("user-dumps", "io.flotilla.fuzz.UserDumpFuzzer"),

@@ -24,6 +24,8 @@ public final class ProtobufPayloadFuzzer {
     public static void fuzzerTestOneInput(byte[] input) throws InvalidDataException {
         try {
             Fuzz.check(!SCHEMA.decode(ByteBuffer.wrap(input)).contains("\n"), "the JSON has several lines");
+            SCHEMA.otherForms(ByteBuffer.wrap(input));
+            SCHEMA.messageOf(ByteBuffer.wrap(input));
             SCHEMA.typedReader().read(ByteBuffer.wrap(input));
         } catch (InvalidDataException e) {
             Fuzz.check(!e.getMessage().isBlank(), "the refusal has no reason");

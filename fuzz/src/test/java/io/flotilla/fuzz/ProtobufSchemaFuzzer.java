@@ -2,6 +2,7 @@ package io.flotilla.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.schemas.model.InvalidDataException;
 import io.flotilla.schemas.model.InvalidSchemaException;
 import io.flotilla.schemas.model.SchemaLimits;
 import io.flotilla.schemas.model.SchemaSource;
@@ -10,7 +11,7 @@ import io.flotilla.schemas.protobuf.ProtobufSchema;
 import java.util.Base64;
 import java.util.List;
 
-/** Any text or descriptor is refused, or is the same schema again after printing and after serializing. */
+/** Any text or descriptor is refused, or is the same schema again after printing and after serializing. Its template is encoded or refused. */
 public final class ProtobufSchemaFuzzer {
     static final String PROTO2 = """
             package p; import "confluent/meta.proto"; import "google/protobuf/any.proto"; import "google/protobuf/struct.proto";
@@ -57,6 +58,11 @@ public final class ProtobufSchemaFuzzer {
         Fuzz.check(parse(schema.text()).text().equals(schema.text()), "printing is not stable");
         Fuzz.check(parse(schema.serialized()).text().equals(schema.text()), "the descriptor is another schema");
         Fuzz.check(parse(schema.normalizedText()).problemsReading(schema).isEmpty(), "normalizing changed the schema");
+        try {
+            schema.encode(String.valueOf(schema.template(null)), null);
+        } catch (InvalidDataException refused) {
+            Fuzz.check(refused.getMessage() != null, "a refusal has no reason");
+        }
     }
 
     static ProtobufSchema parse(String text) throws InvalidSchemaException {

@@ -13,7 +13,7 @@ public final class TopicRulesFuzzer {
 
     public static List<byte[]> seeds() {
         return List.of("""
-                [{"match": "a.*", "partitions": "1..4", "total-partitions": 9, "total-size": "1024", "settings": {"retention.ms": ["5..", -1]}}, {"match": ".*", "refuse": "x"}]
+                [{"match": "a.*", "partitions": "1..4", "total-partitions": 9, "total-size": "1024", "iceberg-table": "a.*", "settings": {"retention.ms": ["5..", -1]}}, {"match": ".*", "refuse": "x"}]
                 """.getBytes(UTF_8));
     }
 

@@ -21,6 +21,7 @@ public final class RuleFileFuzzer {
                   partitions: 1..4
                   total-partitions: 9
                   total-size: 1.5TiB
+                  iceberg-table: a.*
                   settings: {retention.ms: [1h..7d, -1], retention.bytes: ..1GiB, cleanup.policy: compact}
                 - {match: ".*", refuse: ask first}
                 """.getBytes(UTF_8));

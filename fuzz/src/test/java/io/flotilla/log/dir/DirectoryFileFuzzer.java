@@ -55,6 +55,7 @@ public final class DirectoryFileFuzzer {
                 SmallFiles.read(files, DIRECTORY.resolve(MetaProperties.FILE)),
                 new PartitionMetadata(LOG, new byte[] {1}).content().array(),
                 "t-0 none\n".getBytes(UTF_8),
+                ("RUNNING" + LastStop.MARK + " boot-0 KILLED").getBytes(UTF_8),
                 new byte[Integer.BYTES + Long.BYTES],
                 oneVote);
     }
@@ -65,6 +66,7 @@ public final class DirectoryFileFuzzer {
         checkSeal(files, new String(input, UTF_8));
         checkFloor(files, input);
         checkVotes(files, input);
+        checkHiddenCopies(files, input);
         checkIdentities(files, input);
     }
 
@@ -109,6 +111,18 @@ public final class DirectoryFileFuzzer {
         SmallFiles.write(files, file, frame.flip());
         JournalContent votes = JournalContent.read(files, file);
         Fuzz.check(votes.damaged() || votes.wholeBytes() > 0, "a bad first frame passes for a torn write");
+    }
+
+    /** The visible file is still that of {@link #checkSeal}. */
+    private static void checkHiddenCopies(FileSystem files, byte[] hidden) throws IOException {
+        SmallFiles.write(files, StateFile.LAST_STOP.hidden(DIRECTORY), ByteBuffer.wrap(hidden));
+        new HiddenCopies(files, DIRECTORY).reconcile(true);
+        byte[] chosen = SmallFiles.read(files, StateFile.LAST_STOP.visible(DIRECTORY));
+        Fuzz.check(
+                Arrays.equals(chosen, SmallFiles.read(files, StateFile.LAST_STOP.hidden(DIRECTORY))),
+                "the two names differ");
+        boolean isClean = LastStop.read(files, DIRECTORY) == LastStop.CLEAN;
+        Fuzz.check(isClean || !new String(hidden, UTF_8).contains(LastStop.MARK), "a marked hidden file counts");
     }
 
     private static void checkIdentities(FileSystem files, byte[] input) throws IOException {

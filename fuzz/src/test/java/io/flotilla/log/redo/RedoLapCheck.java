@@ -1,14 +1,20 @@
 package io.flotilla.log.redo;
 
 import io.flotilla.fuzz.Fuzz;
+import io.flotilla.log.fs.FileSystem;
+import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.model.GroupId;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** A corrupt or torn redo journal yields only bytes that were written, also where the reader repairs a frame. */
+/** A corrupt or torn redo journal yields only bytes that were written, also where the reader repairs a frame, in both passes of a replay. */
 public final class RedoLapCheck {
     private static final UUID ID = new UUID(1, 2);
+    private static final Path FILE = Path.of("/data/redo-0.journal");
     private static final int FRAMES = 3;
 
     /** CRC-32C detects any three wrong bits, and a wrong repair adds one. */
@@ -29,7 +35,7 @@ public final class RedoLapCheck {
     }
 
     /** The input is each frame's data. Its first int16 also gives the file's length, and the next ones the bits to flip. */
-    public static void check(byte[] input) {
+    public static void check(byte[] input) throws IOException {
         if (input.length < (1 + MAX_FLIPS) * Short.BYTES) {
             return;
         }
@@ -41,11 +47,12 @@ public final class RedoLapCheck {
                 file[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
             }
         }
-        RedoLap.read(
-                file,
-                ID,
-                (entry, bytes) -> Fuzz.check(
-                        bytes.equals(ByteBuffer.wrap(input)), "the journal yields bytes that were not written"));
+        RedoLap.Visitor visitor = (entry, bytes) ->
+                Fuzz.check(bytes.equals(ByteBuffer.wrap(input)), "the journal yields bytes that were not written");
+        FileSystem files = new MemoryFileSystem();
+        files.createDirectories(FILE.getParent());
+        SmallFiles.write(files, FILE, ByteBuffer.wrap(file));
+        RedoLap.read(file, ID, visitor).visitReliable(files, FILE, visitor);
     }
 
     private static byte[] journal(byte[] data) {
