@@ -24,11 +24,11 @@ import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Brokers of the first release and of the present code in one cluster, under load. */
+/** Brokers of the first or the last release and of the present code in one cluster, under load. */
 @Tag("full")
 final class RollingUpgradeTest {
     /** The broker would write a metadata snapshot after every change, if the levels allowed it. */
@@ -51,61 +51,81 @@ final class RollingUpgradeTest {
             "which this broker does not answer",
             "which is not supported");
 
-    private static Release previous;
+    /** An earlier release, and its own words when the cluster refuses it and when it refuses a newer directory. */
+    enum Earlier {
+        FIRST(Release.FIRST_COMMIT, 1, "It is refused by the cluster", "older releases cannot open this directory"),
+        LAST(Release.FIFTH_COMMIT, 6, "The cluster refused its registration", "is too old for log directory");
+
+        final String commit;
+        final int format;
+        final String refusedByCluster;
+        final String refusesDirectory;
+
+        Earlier(String commit, int format, String refusedByCluster, String refusesDirectory) {
+            this.commit = commit;
+            this.format = format;
+            this.refusedByCluster = refusedByCluster;
+            this.refusesDirectory = refusesDirectory;
+        }
+    }
 
     private final List<String> topics = new ArrayList<>(List.of(TOPIC));
+    private Release previous;
     private ProcessCluster cluster;
     private Clients clients;
     private Admin admin;
     private Load load;
-
-    @BeforeAll
-    static void buildPreviousRelease() throws IOException {
-        previous = Release.build(Release.FIRST_COMMIT);
-    }
 
     @AfterEach
     void close() {
         if (admin != null) {
             admin.close();
         }
-        cluster.close();
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
-    private void startPreviousRelease(String name) throws Exception {
-        cluster = ProcessCluster.stopped(3, TestDirectory.empty(name));
+    private void startPreviousRelease(Earlier earlier, String name) throws Exception {
+        previous = Release.build(earlier.commit);
+        cluster = ProcessCluster.stopped(3, TestDirectory.empty(name + "-" + earlier.commit));
         for (int id = 1; id <= 3; id++) {
             cluster.startBroker(id, previous, Map.of());
         }
         cluster.awaitReady();
         clients = new Clients(cluster.bootstrap());
         admin = clients.admin();
+        // The first release has no feature levels. A later one must have raised its own before they are held.
+        if (earlier != Earlier.FIRST) {
+            assertFormatVersion(earlier.format);
+        }
         clients.createTopic(TOPIC, PARTITIONS, Map.of("segment.bytes", "65536"));
         load = new Load(clients, TOPIC, PARTITIONS, PER_SECOND);
         load.start();
     }
 
-    @Test
-    void rollsForwardAndBackWhileLevelsAreHeldAndRefusesTheOldReleaseAfterwards() throws Exception {
-        startPreviousRelease("rolling-held");
+    @ParameterizedTest
+    @EnumSource(Earlier.class)
+    void rollsForwardAndBackWhileLevelsAreHeldAndRefusesTheOldReleaseAfterwards(Earlier earlier) throws Exception {
+        startPreviousRelease(earlier, "rolling-held");
         try (PollingMember reader = PollingMember.of(clients, "rolled-readers", TOPIC, Map.of())) {
             try {
                 roll(Release.PRESENT, HELD, 1, 2, 3);
                 Await.untilAsserted(() -> raiseFormatVersion(true));
-                assertFormatVersion(1);
+                assertFormatVersion(earlier.format);
 
                 roll(previous, Map.of(), 1);
-                // The client may pick the old broker, which does not have the API.
+                // The client may pick the old broker, and the first release does not have the API.
                 assertThatThrownBy(() -> raiseFormatVersion(false))
                         .isInstanceOfAny(InvalidUpdateVersionException.class, UnsupportedVersionException.class);
                 roll(previous, Map.of(), 2, 3);
 
                 roll(Release.PRESENT, HELD, 3, 2, 1);
-                assertFormatVersion(1);
+                assertFormatVersion(earlier.format);
                 assertNoBrokerMetAnythingUnreadable();
                 cluster.assertLogsClean();
 
-                raiseWhileBrokerThreeIsDownAndSeeItsOldReleaseRefused();
+                raiseWhileBrokerThreeIsDownAndSeeItsOldReleaseRefused(earlier);
                 roll(Release.PRESENT, HELD, 1);
             } finally {
                 load.close();
@@ -119,7 +139,7 @@ final class RollingUpgradeTest {
         }
     }
 
-    private void raiseWhileBrokerThreeIsDownAndSeeItsOldReleaseRefused() throws Exception {
+    private void raiseWhileBrokerThreeIsDownAndSeeItsOldReleaseRefused(Earlier earlier) throws Exception {
         Await.untilAsserted(() -> raiseFormatVersion(true));
         assertThat(cluster.stop(3)).isZero();
         raiseFormatVersion(false);
@@ -128,7 +148,7 @@ final class RollingUpgradeTest {
         assertThat(cluster.awaitExit(3)).isEqualTo(1);
         assertThat(cluster.log(3))
                 .as("the old release's words around the new leader's reason")
-                .contains("It is refused by the cluster: Broker 3 is too old")
+                .contains(earlier.refusedByCluster + ": Broker 3 is too old")
                 .contains("flotilla.version=" + HIGHEST);
         assertNoBrokerMetAnythingUnreadable();
 
@@ -137,15 +157,16 @@ final class RollingUpgradeTest {
         assertFormatVersion(HIGHEST);
     }
 
-    @Test
-    void levelsRiseOnceTheLastBrokerIsUpgraded() throws Exception {
-        startPreviousRelease("rolling-automatic");
+    @ParameterizedTest
+    @EnumSource(Earlier.class)
+    void levelsRiseOnceTheLastBrokerIsUpgraded(Earlier earlier) throws Exception {
+        startPreviousRelease(earlier, "rolling-automatic");
         try {
             // The metadata leader goes last, so it records the others without their levels and they must register
             // again.
             int leader = get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
             roll(Release.PRESENT, Map.of(), leader % 3 + 1, (leader + 1) % 3 + 1);
-            assertThat(clients.formatVersion(leader % 3 + 1)).isEqualTo(1);
+            assertThat(clients.formatVersion(leader % 3 + 1)).isEqualTo(earlier.format);
             roll(Release.PRESENT, Map.of(), leader);
             assertFormatVersion(HIGHEST);
         } finally {
@@ -156,13 +177,15 @@ final class RollingUpgradeTest {
         cluster.assertLogsClean();
     }
 
-    @Test
-    void aLoneOldBrokerStopsAtNewerDataAndLeavesItWhole() throws Exception {
-        cluster = ProcessCluster.stopped(1, TestDirectory.empty("rolling-too-late"));
+    @ParameterizedTest
+    @EnumSource(Earlier.class)
+    void aLoneOldBrokerStopsAtNewerDataAndLeavesItWhole(Earlier earlier) throws Exception {
+        previous = Release.build(earlier.commit);
+        cluster = ProcessCluster.stopped(1, TestDirectory.empty("rolling-too-late-" + earlier.commit));
         FixtureTest.unzip(HIGHEST, cluster.data(1));
         cluster.startBroker(1, previous, Fixture.PROPERTIES);
         assertThat(cluster.awaitExit(1)).isEqualTo(1);
-        assertThat(cluster.log(1)).contains("older releases cannot open this directory");
+        assertThat(cluster.log(1)).contains(earlier.refusesDirectory);
 
         cluster.startBroker(1, Release.PRESENT, FeatureFixture.properties(cluster.data(1)));
         cluster.awaitReady();
