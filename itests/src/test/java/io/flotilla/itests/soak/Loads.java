@@ -20,6 +20,7 @@ import io.flotilla.itests.soak.load.PassingTopicsLoad;
 import io.flotilla.itests.soak.load.PausedGroupLoad;
 import io.flotilla.itests.soak.load.ShareLoad;
 import io.flotilla.itests.soak.load.StreamsLoad;
+import io.flotilla.itests.soak.load.TeamLoad;
 import io.flotilla.itests.soak.load.ThrottledLoad;
 import io.flotilla.itests.soak.load.TokenGroupLoad;
 import io.flotilla.itests.soak.load.TransactionalLoad;
@@ -52,6 +53,8 @@ final class Loads {
         Login admin = deployment.admin();
         Login app = deployment.app();
         Path directory = deployment.directory();
+        // Short, so that undo lists both grow and expire.
+        admin.retry("cluster config set remote.storage.delete.delay.ms=120000");
         loads.put("cluster test", new ClusterTestLoad(app, directory));
         Orders orders = new Orders(journal, app);
         loads.put("idempotent producer", orders);
@@ -76,16 +79,13 @@ final class Loads {
         loads.put("backoff", new BackoffLoad(journal, admin, app));
         loads.put("groups in ACLs", new TokenGroupLoad(journal, admin, deployment.issuer()));
         loads.put("table", new IcebergLoad(journal, app, deployment.store().catalog()));
+        loads.put("paused group", new PausedGroupLoad(journal, app));
         loads.put("backup", new BackupLoad(journal, admin));
     }
 
     /** Starts what needs the newest format version, or would harm the previous release. */
     void startNewFeatures() {
-        Login admin = deployment.admin();
-        // Short, so that undo lists both grow and expire.
-        admin.retry("cluster config set remote.storage.delete.delay.ms=120000");
-        IcebergLoad.startUpkeep(admin);
-        loads.put("paused group", new PausedGroupLoad(journal, deployment.app()));
+        loads.put("team", new TeamLoad(journal, deployment.admin(), deployment.app()));
         loads.put("uneven", new UnevenLoad(journal, deployment.app()));
         // The backup can catch up only after all others have finished.
         loads.put("backup", loads.remove("backup"));

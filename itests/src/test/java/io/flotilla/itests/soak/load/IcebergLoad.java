@@ -38,7 +38,8 @@ public final class IcebergLoad implements Load {
         this.app = app;
         // The comparison starts at the log's start. With tiering, the log keeps every record and the disks do not fill.
         app.retry("topic create " + TOPIC + " -p " + PARTITIONS + " -c iceberg.mode=raw -c retention.ms=-1"
-                + " -c remote.storage.enable=true -c local.retention.ms=60000 -c segment.ms=60000");
+                + " -c iceberg.upkeep=on -c remote.storage.enable=true -c local.retention.ms=60000"
+                + " -c segment.ms=60000");
         feed = new Feed(
                 journal,
                 app,
@@ -49,11 +50,6 @@ public final class IcebergLoad implements Load {
                 .timeout(TIMEOUT)
                 .build();
         watcher = new Repeater(journal, "table", Duration.ofSeconds(3), this::countRows);
-    }
-
-    /** Needs format version 6. */
-    public static void startUpkeep(Login admin) {
-        admin.retry("topic alter " + TOPIC + " -c iceberg.upkeep=on");
     }
 
     private void countRows() throws InterruptedException {
