@@ -117,6 +117,7 @@ public final class Oracle {
         long lastStable;
         long logStart;
         int ledTerm = -1;
+        int term;
         NodeSet inSync = NodeSet.EMPTY;
 
         /** Its commit index at least {@link #MAX_JOIN_LAG} ago, and a later sample that will take that one's place. */
@@ -211,6 +212,15 @@ public final class Oracle {
         if (core.role() == Role.LEADER && core.term() != before.ledTerm && !replica.isFailed()) {
             before.ledTerm = core.term();
             leads(machine, replica, before.truth);
+        }
+        if (core.term() != before.term) {
+            // One event can win a term and lose it. The first replica to hold an entry of that term has appended it
+            // itself.
+            int lastTerm = core.status().lastTerm();
+            if (before.term > 0 && lastTerm >= before.term) {
+                before.truth.leaderIds.putIfAbsent(lastTerm, machine.id());
+            }
+            before.term = core.term();
         }
         if (replica.isServing()) {
             checkInSync(machine, replica, before);
