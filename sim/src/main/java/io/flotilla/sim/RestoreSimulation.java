@@ -163,16 +163,29 @@ final class RestoreSimulation {
     private void recoverIfSplit(PartitionId id) {
         for (SimBroker broker : cluster.running()) {
             Replica newest = broker.broker().replicas().get(id);
-            long split = cluster.running().stream()
+            List<Replica> others = cluster.running().stream()
+                    .filter(other -> other.id() != broker.id())
                     .map(other -> other.broker().replicas().get(id))
-                    .filter(other -> newest != null && other != null && hasElectedWithout(other, newest))
-                    .count();
-            if (split == BROKERS - 1) {
+                    .filter(other -> other != null)
+                    .toList();
+            if (newest != null
+                    && others.size() == BROKERS - 1
+                    && (others.stream().allMatch(other -> hasElectedWithout(other, newest))
+                            || isLastVoter(newest, others))) {
                 world.note("the operator recovers " + newest.name() + " from " + broker.name());
                 script.force(broker, newest);
                 return;
             }
         }
+    }
+
+    /** One of the others may learn of its rollback just as the operator removes the third's log. That loses the majority. */
+    private static boolean isLastVoter(Replica replica, List<Replica> others) {
+        return replica.leaderId() == QuorumView.NO_NODE
+                && !replica.isRolledBack()
+                && replica.quorum().status().lastIndex() > 0
+                && others.stream().anyMatch(Replica::isRolledBack)
+                && others.stream().anyMatch(other -> other.quorum().status().lastIndex() == 0);
     }
 
     private static boolean hasElectedWithout(Replica older, Replica newest) {
