@@ -75,6 +75,10 @@ final class ScriptedPartition {
         heal();
         write(awaitLeader(id), id, oracle::acknowledged);
         pass(2_000);
+        if (!hosts.stream().allMatch(SimBroker::isRunning)) {
+            // A broker exits if it learns of its rollback late.
+            heal();
+        }
         for (SimBroker broker : hosts) {
             await(() -> oracle.hasCaughtUp(broker.broker().replicas().get(id)), broker.name() + " does not catch up");
             oracle.checkRecords(broker.broker().replicas().get(id));

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  */
 public final class SimClient {
     private static final int MAX_FRAME_BYTES = 64 << 20;
+    private static final int SILENT_AFTER_TIMEOUTS = 10;
     private static final int BROKER_PORT = 9092;
 
     private final String name;
@@ -34,6 +35,9 @@ public final class SimClient {
     private final SimNetwork simNetwork;
     private final Network network;
     private final Map<Integer, Link> links = new TreeMap<>();
+
+    /** By broker: the calls that have timed out since its last answer. */
+    private final Map<Integer, Integer> timeouts = new TreeMap<>();
 
     public SimClient(String name, String host, SimWorld world, SimNetwork network) {
         this(name, host, Subnet.PRIMARY, world, network);
@@ -95,10 +99,10 @@ public final class SimClient {
         links.computeIfAbsent(broker, Link::new).send(call);
     }
 
-    /** Whether a connection to this broker is established. */
+    /** Whether a connection to this broker is established. A frozen broker accepts connections, so those to a silent one do not count. */
     public boolean isConnected(int broker) {
         Link link = links.get(broker);
-        return link != null && link.connection != null;
+        return link != null && link.connection != null && timeouts.getOrDefault(broker, 0) < SILENT_AFTER_TIMEOUTS;
     }
 
     /** Gives up the connection to a broker: the next call makes another. */
@@ -119,6 +123,7 @@ public final class SimClient {
         if (!call.done) {
             // As clients do: what comes later on this connection cannot be told from a mix-up.
             disconnect(broker);
+            timeouts.merge(broker, 1, Integer::sum);
             call.finish(null);
         }
     }
@@ -197,6 +202,7 @@ public final class SimClient {
                 world().fail(name + ": broker " + broker + " answered what was not asked", null);
                 return;
             }
+            timeouts.remove(broker);
             ApiKey api = ApiKey.of(call.request.apiKey()).orElseThrow();
             ResponseHeader.read(frame, api.responseHeaderVersion(call.version));
             call.finish(api.readResponse(frame, call.version));
