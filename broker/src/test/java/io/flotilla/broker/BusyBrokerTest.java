@@ -9,6 +9,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.ProduceRequest;
@@ -22,7 +23,6 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,11 +54,7 @@ class BusyBrokerTest {
 
     @BeforeEach
     void start() throws IOException, StartException {
-        try (ServerSocket one = freePort();
-                ServerSocket two = freePort();
-                ServerSocket three = freePort()) {
-            ports.addAll(List.of(one.getLocalPort(), two.getLocalPort(), three.getLocalPort()));
-        }
+        IntStream.of(FreePorts.find(3)).forEach(ports::add);
         for (int i = 0; i < ports.size(); i++) {
             startBroker(i);
         }
@@ -179,9 +175,5 @@ class BusyBrokerTest {
 
     private String address(int index) {
         return "127.0.0.1:" + ports.get(index);
-    }
-
-    private static ServerSocket freePort() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     }
 }

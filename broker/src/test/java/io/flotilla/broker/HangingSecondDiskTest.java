@@ -13,9 +13,8 @@ import io.flotilla.log.fs.WrappedFileHandle;
 import io.flotilla.log.fs.WrappedFileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,10 +38,7 @@ class HangingSecondDiskTest {
 
     @Test
     void theOtherDiskStillCommitsAndIsMonitored() throws IOException, StartException {
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = FreePorts.address();
         BrokerConfig config = BrokerConfig.of(Map.of(
                 "node.id", "1", "listeners", "PLAINTEXT://" + address, "log.dirs", "/one,/two", "num.io.threads", "1"));
         Metrics metrics = new Metrics();

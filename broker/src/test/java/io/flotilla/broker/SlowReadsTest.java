@@ -9,9 +9,8 @@ import io.flotilla.broker.net.RealEnvironment;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,10 +25,7 @@ class SlowReadsTest {
 
     @Test
     void recordsAreAcknowledgedWhileEveryReadingThreadIsBusy() throws IOException, StartException {
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = FreePorts.address();
         BrokerConfig config = BrokerConfig.of(Map.of(
                 "node.id", "1", "listeners", "PLAINTEXT://" + address, "log.dirs", "/data", "num.io.threads", "1"));
         Metrics metrics = new Metrics();

@@ -8,13 +8,12 @@ import io.flotilla.cli.ConsoleFixture.Visitor;
 import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.tls.CertificateAuthority;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.CookieManager;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -55,8 +54,8 @@ class ConsoleCertificateTest {
         StringBuilder client = new StringBuilder("security.protocol=SSL\n");
         properties.forEach((name, value) -> client.append(name + "=" + value + "\n"));
         Files.writeString(dir.resolve("client.properties"), client);
-        properties.put("listeners", "SSL://" + freeAddress());
-        registry = freeAddress();
+        properties.put("listeners", "SSL://" + FreePorts.address());
+        registry = FreePorts.address();
         properties.put("schema.registry.listener", registry);
         properties.put("ssl.client.auth", "required");
         properties.put("ssl.principal.mapping.rules", "RULE:^CN=([a-z]+)$/$1/");
@@ -155,7 +154,7 @@ class ConsoleCertificateTest {
     @Test
     void aLoginWaitsForFormatVersion4(@TempDir Path other) throws Exception {
         Map<String, String> properties = new HashMap<>(keys("CN=node"));
-        properties.put("listeners", "SSL://" + freeAddress());
+        properties.put("listeners", "SSL://" + FreePorts.address());
         properties.put("ssl.client.auth", "requested");
         properties.put("console.certificate.login", "true");
         properties.put("feature.auto.upgrade.enable", "false");
@@ -238,11 +237,5 @@ class ConsoleCertificateTest {
 
     private static String location(HttpResponse<String> response) {
         return response.headers().firstValue("location").orElse("none");
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + free.getLocalPort();
-        }
     }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.flotilla.cli.ConsoleFixture.Visitor;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -42,7 +43,7 @@ class ConsoleEncodingTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         cluster = new ConsoleFixture(
-                dir, false, Map.of("schema.registry.listener", "127.0.0.1:" + SchemasTest.freePort()));
+                dir, false, Map.of("schema.registry.listener", "127.0.0.1:" + FreePorts.one()));
         console = cluster.visitor(cluster.startConsole(Map.of()));
         Await.until("the registry answers", () -> console.get("/schemas").statusCode() == 200);
     }

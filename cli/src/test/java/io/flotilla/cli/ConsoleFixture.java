@@ -7,10 +7,9 @@ import io.flotilla.cli.tls.ClientKeys;
 import io.flotilla.client.tls.CertificateAuthority;
 import io.flotilla.console.Console;
 import io.flotilla.console.ConsoleSettings;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.net.CookieManager;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -48,9 +47,7 @@ final class ConsoleFixture implements AutoCloseable {
         properties.put("log.dirs", dir.resolve("data").toString());
         properties.put("metrics.listener", "127.0.0.1:0");
         properties.put("console.listener", "127.0.0.1:0");
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            properties.put("listeners", (secure ? "SASL_SSL" : "PLAINTEXT") + "://127.0.0.1:" + free.getLocalPort());
-        }
+        properties.put("listeners", (secure ? "SASL_SSL" : "PLAINTEXT") + "://" + FreePorts.address());
         if (secure) {
             CertificateAuthority authority = CertificateAuthority.create("CN=Test CA");
             String key = authority.issue("CN=node", List.of("127.0.0.1"), 30).pem();

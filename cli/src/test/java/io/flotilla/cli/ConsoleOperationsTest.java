@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.ConsoleFixture.Visitor;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -34,10 +33,7 @@ class ConsoleOperationsTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = FreePorts.address();
         fixture = new ConsoleFixture(dir, true, Map.of("metrics.listener", address));
         metrics = new Visitor(HttpClient.newHttpClient(), "http://" + address);
         Await.until(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.client.FakeKafka;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
@@ -19,7 +20,6 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,10 +107,7 @@ class ConsumeOnceTest extends CommandFixture {
 
     @Test
     void consumeWaitsForAClusterAndSaysSo() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.one();
         List<FakeKafka> started = new ArrayList<>();
         OutputStream starting = new FilterOutputStream(err) {
             @Override

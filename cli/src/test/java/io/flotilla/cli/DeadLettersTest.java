@@ -7,10 +7,8 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -36,12 +34,12 @@ class DeadLettersTest extends CommandFixture {
 
     @BeforeEach
     void start() throws Exception {
-        address = freeAddress();
+        address = FreePorts.address();
         broker = Broker.start(
                 BrokerConfig.of(Map.of(
                         "node.id", "1",
                         "listeners", "PLAINTEXT://" + address,
-                        "metrics.listener", freeAddress(),
+                        "metrics.listener", FreePorts.address(),
                         "log.dirs", "/data",
                         "offsets.topic.num.partitions", "1",
                         "share.coordinator.state.topic.num.partitions", "1")),
@@ -124,11 +122,5 @@ class DeadLettersTest extends CommandFixture {
         err.reset();
         return Flotilla.run(
                 new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, (command + " -b " + address).split(" "));
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
     }
 }

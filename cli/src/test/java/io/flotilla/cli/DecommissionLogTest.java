@@ -10,9 +10,7 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.flotilla.testing.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,14 +67,14 @@ class DecommissionLogTest extends CommandFixture {
 
     /** Returns the address of broker 1. */
     private String startBrokers() throws Exception {
-        List<String> addresses = List.of(freeAddress(), freeAddress(), freeAddress(), freeAddress());
+        List<String> addresses = List.of(FreePorts.address(), FreePorts.address(), FreePorts.address(), FreePorts.address());
         for (int id = 1; id <= addresses.size(); id++) {
             BrokerConfig config = BrokerConfig.of(Map.of(
                     "node.id", Integer.toString(id),
                     "controller.quorum.voters",
                             "1@%s,2@%s,3@%s".formatted(addresses.subList(0, 3).toArray()),
                     "listeners", "PLAINTEXT://" + addresses.get(id - 1),
-                    "metrics.listener", freeAddress(),
+                    "metrics.listener", FreePorts.address(),
                     "log.dirs", "/data"));
             brokers.add(Broker.start(config, new MemoryFileSystem()));
         }
@@ -89,11 +87,5 @@ class DecommissionLogTest extends CommandFixture {
     private void stopBrokers() {
         brokers.stream().map(Broker::stop).toList().forEach(CompletableFuture::join);
         brokers.forEach(Broker::shutdown);
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
     }
 }

@@ -24,6 +24,7 @@ import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -197,7 +198,7 @@ class DeletingActionsTest {
                 dir.resolve("cluster"),
                 false,
                 Map.of(
-                        "schema.registry.listener", "127.0.0.1:" + SchemasTest.freePort(),
+                        "schema.registry.listener", "127.0.0.1:" + FreePorts.one(),
                         "remote.log.storage.system.enable", "true",
                         "remote.storage.url",
                                 Files.createDirectory(dir.resolve("store"))

@@ -13,12 +13,11 @@ import io.flotilla.client.topics.Topics;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,16 +48,10 @@ class MetadataRecoveryTest extends CommandFixture {
 
     @BeforeEach
     void start() throws IOException, StartException {
-        address = freeAddress();
+        address = FreePorts.address();
         config = config(1, address, "127.0.0.1:0");
         broker = Broker.start(config, disk);
         assertThat(broker.ready()).succeedsWithin(PATIENCE);
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + free.getLocalPort();
-        }
     }
 
     private BrokerConfig config(int id, String listener, String metrics) {
@@ -159,8 +152,8 @@ class MetadataRecoveryTest extends CommandFixture {
     @ParameterizedTest
     @ValueSource(strings = {"bit", "log"})
     void whereAnotherBrokerLivesNothingBeginsAnew(String lost) throws IOException, StartException {
-        String elsewhere = freeAddress();
-        String metrics = freeAddress();
+        String elsewhere = FreePorts.address();
+        String metrics = FreePorts.address();
         Broker other = Broker.start(config(2, elsewhere, metrics), new MemoryFileSystem());
         try {
             assertThat(other.ready()).succeedsWithin(PATIENCE);

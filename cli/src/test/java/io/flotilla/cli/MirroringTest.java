@@ -3,12 +3,11 @@ package io.flotilla.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,15 +31,9 @@ class MirroringTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        String first;
-        String second;
-        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket third = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            metrics = "127.0.0.1:" + third.getLocalPort();
-            first = "127.0.0.1:" + one.getLocalPort();
-            second = "127.0.0.1:" + other.getLocalPort();
-        }
+        String first = FreePorts.address();
+        String second = FreePorts.address();
+        metrics = FreePorts.address();
         primary = cluster(dir.resolve("primary"), first, "standby", second, "127.0.0.1:0");
         standby = cluster(dir.resolve("standby"), second, "primary", first, metrics);
     }

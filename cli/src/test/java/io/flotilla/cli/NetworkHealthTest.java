@@ -12,9 +12,8 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.net.RealEnvironment;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ class NetworkHealthTest extends CommandFixture {
 
     @BeforeEach
     void startCluster() throws Exception {
-        ports.addAll(List.of(freePort(), freePort(), freePort()));
+        ports.addAll(List.of(FreePorts.one(), FreePorts.one(), FreePorts.one()));
         for (int id : IDS) {
             start(id);
         }
@@ -157,11 +156,5 @@ class NetworkHealthTest extends CommandFixture {
 
     private String address(int id) {
         return "127.0.0.1:" + ports.get(id - 1);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -7,10 +7,9 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.cli.mirror.OneBroker;
 import io.flotilla.cli.oauth.FakeIssuer;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -44,10 +43,7 @@ class OAuthCommandsTest extends CommandFixture {
     @BeforeAll
     static void start() throws Exception {
         issuer = new FakeIssuer();
-        int registryPort;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            registryPort = free.getLocalPort();
-        }
+        int registryPort = FreePorts.one();
         cluster = new ConsoleFixture(
                 dir,
                 true,

@@ -9,11 +9,10 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +42,7 @@ class OperatorCommandsTest extends CommandFixture {
 
     @BeforeEach
     void startCluster() throws Exception {
-        addresses.addAll(List.of(freeAddress(), freeAddress(), freeAddress()));
+        addresses.addAll(List.of(FreePorts.address(), FreePorts.address(), FreePorts.address()));
         for (int id = 1; id <= 3; id++) {
             BrokerConfig config = BrokerConfig.of(Map.of(
                     "node.id",
@@ -53,7 +52,7 @@ class OperatorCommandsTest extends CommandFixture {
                     "listeners",
                     "PLAINTEXT://" + addresses.get(id - 1),
                     "metrics.listener",
-                    freeAddress(),
+                    FreePorts.address(),
                     "inter.broker.secret",
                     SECRET,
                     "log.dirs",
@@ -196,11 +195,5 @@ class OperatorCommandsTest extends CommandFixture {
         out.reset();
         err.reset();
         return flotilla((arguments + " -b " + addresses.get(0)).split(" ", -1));
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
     }
 }

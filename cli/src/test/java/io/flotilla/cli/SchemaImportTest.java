@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class SchemaImportTest {
 
     @Test
     void listsWhatItSkipsAndReservesTheIds(@TempDir Path dir) throws Exception {
-        String address = "127.0.0.1:" + SchemasTest.freePort();
+        String address = "127.0.0.1:" + FreePorts.one();
         String target = " --registry http://" + address;
         ConsoleFixture cluster = new ConsoleFixture(dir, false, Map.of("schema.registry.listener", address));
         HttpServer source = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

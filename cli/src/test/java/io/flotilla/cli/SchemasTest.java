@@ -19,12 +19,12 @@ import io.flotilla.schemas.client.SchemaImport;
 import io.flotilla.schemas.client.Transport;
 import io.flotilla.schemas.model.SchemaId;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ class SchemasTest {
 
     @BeforeAll
     static void start() throws Exception {
-        registryPort = freePort();
+        registryPort = FreePorts.one();
         cluster = new ConsoleFixture(dir, true, Map.of("schema.registry.listener", "127.0.0.1:" + registryPort));
         consolePort = cluster.startConsole(Map.of());
         Map<String, String> properties = new HashMap<>(Credentials.login("admin", "secret"));
@@ -89,12 +89,6 @@ class SchemasTest {
     @AfterAll
     static void stop() {
         cluster.close();
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
     }
 
     private static Run as(Path user, String input, String line) {
@@ -372,7 +366,7 @@ class SchemasTest {
         run("schema delete bill").ok();
         run("schema delete z-money").ok();
         run("schema compatibility :.past:old --set full").ok();
-        String url = "http://127.0.0.1:" + freePort();
+        String url = "http://127.0.0.1:" + FreePorts.one();
         Path user = Files.writeString(other.resolve("target.properties"), "schema.registry.url=" + url);
         Path login = Files.writeString(
                 other.resolve("source.properties"),

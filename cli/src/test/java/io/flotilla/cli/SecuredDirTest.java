@@ -8,9 +8,8 @@ import io.flotilla.broker.config.read.JaasEntry;
 import io.flotilla.cli.local.ClusterPlan;
 import io.flotilla.cli.options.CommandConfig;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SecuredDirTest extends CommandFixture {
     @Test
     void commandsActAsTheSuperUser(@TempDir Path dir) throws Exception {
-        Map<String, String> settings = Map.of("metrics.listener", "127.0.0.1:" + freePort(), "console.listener", "");
-        new ClusterPlan(dir, 1, freePort(), true, settings).create();
+        Map<String, String> settings = Map.of("metrics.listener", "127.0.0.1:" + FreePorts.one(), "console.listener", "");
+        new ClusterPlan(dir, 1, FreePorts.one(), true, settings).create();
         Broker broker = Broker.start(BrokerConfig.load(dir.resolve("broker-1/server.properties"), Map.of()));
         try {
             broker.ready().get(60, TimeUnit.SECONDS);
@@ -51,9 +50,9 @@ class SecuredDirTest extends CommandFixture {
         new ClusterPlan(
                         dir,
                         1,
-                        freePort(),
+                        FreePorts.one(),
                         true,
-                        Map.of("metrics.listener", "127.0.0.1:" + freePort(), "console.listener", ""))
+                        Map.of("metrics.listener", "127.0.0.1:" + FreePorts.one(), "console.listener", ""))
                 .create();
         Broker broker = Broker.start(BrokerConfig.load(dir.resolve("broker-1/server.properties"), Map.of()));
         try {
@@ -99,11 +98,5 @@ class SecuredDirTest extends CommandFixture {
                 "list",
                 "--command-config",
                 Files.writeString(dir.resolve("kcat.conf"), clientFile).toString());
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -8,9 +8,8 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.client.tls.CertificateAuthority;
 import io.flotilla.client.tls.CertificateAuthority.Identity;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -43,13 +42,13 @@ class SecurityCommandsTest extends CommandFixture {
         identity = authority.issue("CN=node", List.of("127.0.0.1"), 30);
         Files.writeString(dir.resolve("ca.pem"), authority.pem());
         Files.writeString(dir.resolve("node.pem"), identity.pem());
-        saslSsl = freeAddress();
-        ssl = freeAddress();
-        saslPlaintext = freeAddress();
+        saslSsl = FreePorts.address();
+        ssl = FreePorts.address();
+        saslPlaintext = FreePorts.address();
         Map<String, String> properties = new HashMap<>();
         properties.put("node.id", "1");
         properties.put("log.dirs", dir.resolve("data").toString());
-        properties.put("metrics.listener", freeAddress());
+        properties.put("metrics.listener", FreePorts.address());
         properties.put("listeners", "SASL_SSL://" + saslSsl + ",SSL://" + ssl + ",SASL_PLAINTEXT://" + saslPlaintext);
         properties.put("ssl.keystore.location", dir.resolve("node.pem").toString());
         properties.put("ssl.truststore.location", dir.resolve("ca.pem").toString());
@@ -249,11 +248,5 @@ class SecurityCommandsTest extends CommandFixture {
 
     private static String login(String user, String password) {
         return "sasl.jaas.config=" + MODULE + "username=\"" + user + "\" password=\"" + password + "\";";
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
     }
 }

@@ -9,6 +9,7 @@ import io.flotilla.cli.options.CommandConfig;
 import io.flotilla.client.backup.ClusterBackup;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -42,7 +43,7 @@ final class TeamCluster implements AutoCloseable {
 
     TeamCluster(Path dir) throws Exception {
         this.dir = dir;
-        int port = SchemasTest.freePort();
+        int port = FreePorts.one();
         this.registry = "https://127.0.0.1:" + port;
         this.fixture = new ConsoleFixture(
                 dir,

@@ -9,10 +9,9 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.records.Producer;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -39,14 +38,14 @@ class TieredTopicCommandsTest extends CommandFixture {
     @BeforeEach
     void startBroker() throws Exception {
         store = Files.createDirectory(dir.resolve("store"));
-        address = freeAddress();
+        address = FreePorts.address();
         broker = Broker.start(BrokerConfig.of(Map.of(
                 "node.id",
                 "1",
                 "listeners",
                 "PLAINTEXT://" + address,
                 "metrics.listener",
-                freeAddress(),
+                FreePorts.address(),
                 "log.dirs",
                 dir.resolve("data").toString(),
                 "remote.log.storage.system.enable",
@@ -123,11 +122,5 @@ class TieredTopicCommandsTest extends CommandFixture {
         out.reset();
         err.reset();
         return flotilla((command + " -b " + address).split(" ", -1));
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
     }
 }

@@ -8,10 +8,9 @@ import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -46,9 +45,7 @@ class VoterRunbooksTest extends CommandFixture {
     @BeforeEach
     void choosePorts() throws IOException {
         for (int id = 1; id <= 4; id++) {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                addresses.put(id, "127.0.0.1:" + free.getLocalPort());
-            }
+            addresses.put(id, FreePorts.address());
         }
     }
 

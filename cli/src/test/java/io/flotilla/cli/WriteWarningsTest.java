@@ -8,6 +8,7 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.client.admin.AclCheck;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.message.CreateAclsRequest.Creation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -47,7 +48,7 @@ class WriteWarningsTest {
                         "group.initial.rebalance.delay.ms", "0",
                         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         "super.users", "User:ANONYMOUS",
-                        "schema.registry.listener", "127.0.0.1:" + SchemasTest.freePort()));
+                        "schema.registry.listener", "127.0.0.1:" + FreePorts.one()));
         bootstrap = cluster.bootstrap();
         visitor = cluster.visitor(cluster.startConsole(Map.of()));
     }

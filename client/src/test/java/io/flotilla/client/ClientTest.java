@@ -8,6 +8,7 @@ import io.flotilla.client.groups.Groups;
 import io.flotilla.client.records.Fetcher;
 import io.flotilla.client.records.Producer;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -22,7 +23,6 @@ import io.flotilla.wire.message.ProduceResponse;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,10 +58,7 @@ class ClientTest {
 
     @Test
     void saysWhatToDoWhenNobodyListens() throws IOException {
-        int free;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            free = socket.getLocalPort();
-        }
+        int free = FreePorts.one();
         assertThatThrownBy(() -> KafkaClient.connect("127.0.0.1:" + free, TIMEOUT_MS))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("cannot connect to 127.0.0.1:" + free)

@@ -12,9 +12,8 @@ import io.flotilla.iceberg.catalog.CatalogServer;
 import io.flotilla.iceberg.rows.TableReader;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.schemas.model.InvalidSchemaException;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ public final class TableCluster implements AutoCloseable {
     private final int[] ports;
 
     public TableCluster(int size, Map<String, String> more) throws IOException, StartException {
-        ports = freePorts(3 * size);
+        ports = FreePorts.find(3 * size);
         for (int id = 0; id < size; id++) {
             Map<String, String> properties = new HashMap<>();
             properties.put("node.id", "" + id);
@@ -77,17 +76,6 @@ public final class TableCluster implements AutoCloseable {
         }
         brokers.forEach(broker -> assertThat(broker.ready()).succeedsWithin(LIMIT));
         admin = Admin.create(Map.of("bootstrap.servers", address(0)));
-    }
-
-    private static int[] freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        while (sockets.size() < count) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
     }
 
     public String address(int broker) {

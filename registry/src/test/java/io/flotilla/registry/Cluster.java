@@ -10,18 +10,16 @@ import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.registry.state.Json;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -55,14 +53,7 @@ final class Cluster implements AutoCloseable {
     Cluster(int size) throws IOException {
         disks = Stream.generate(MemoryFileSystem::new).limit(size).toArray(MemoryFileSystem[]::new);
         brokers = new Broker[size];
-        List<ServerSocket> sockets = new ArrayList<>();
-        while (sockets.size() < 3 * size) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        ports = sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
+        ports = FreePorts.find(3 * size);
     }
 
     String address(int broker) {

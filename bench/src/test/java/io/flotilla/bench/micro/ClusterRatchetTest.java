@@ -6,9 +6,7 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.StartException;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.flotilla.testing.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +61,7 @@ class ClusterRatchetTest {
     }
 
     private String start() throws Exception {
-        int[] ports = freePorts();
+        int[] ports = FreePorts.find(BROKERS);
         for (int i = 0; i < BROKERS; i++) {
             disks.add(new CountedFiles(new MemoryFileSystem(), false));
             brokers.add(startBroker(i, ports));
@@ -72,19 +70,6 @@ class ClusterRatchetTest {
             broker.ready().get(60, TimeUnit.SECONDS);
         }
         return IntStream.of(ports).mapToObj(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-    }
-
-    private static int[] freePorts() throws IOException {
-        int[] ports = new int[BROKERS];
-        List<ServerSocket> held = new ArrayList<>();
-        for (int i = 0; i < BROKERS; i++) {
-            held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            ports[i] = held.get(i).getLocalPort();
-        }
-        for (ServerSocket socket : held) {
-            socket.close();
-        }
-        return ports;
     }
 
     private Broker startBroker(int i, int[] ports) throws StartException {

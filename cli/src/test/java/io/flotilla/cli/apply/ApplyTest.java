@@ -8,10 +8,9 @@ import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.cli.CommandFixture;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,7 +36,7 @@ class ApplyTest extends CommandFixture {
 
     @BeforeEach
     void startBroker() throws Exception {
-        address = freeAddress();
+        address = FreePorts.address();
         broker = Broker.start(
                 BrokerConfig.of(Map.of(
                         "node.id",
@@ -45,7 +44,7 @@ class ApplyTest extends CommandFixture {
                         "log.dirs",
                         "/data",
                         "metrics.listener",
-                        freeAddress(),
+                        FreePorts.address(),
                         "listeners",
                         "SASL_PLAINTEXT://" + address,
                         "sasl.enabled.mechanisms",
@@ -363,12 +362,6 @@ class ApplyTest extends CommandFixture {
             return Files.writeString(dir.resolve(name), text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.frame.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ class LocalClusterTest {
 
     @BeforeEach
     void writeScript() throws IOException {
-        basePort = freePorts();
+        basePort = FreePorts.findRun(2, LocalCluster.METRICS_OFFSET, LocalCluster.CONSOLE_OFFSET, -LocalCluster.REGISTRY_OFFSET);
         script = dir.resolve("flotilla");
         Files.writeString(
                 script,
@@ -212,31 +213,5 @@ class LocalClusterTest {
 
         assertThat(LocalCluster.open(dir).brokers()).isEmpty();
         assertThat(bystander).exists();
-    }
-
-    /** A base port with free ports after it, also where metrics and consoles go. */
-    private static int freePorts() throws IOException {
-        for (int port = 21_000; port < 40_000; port += 10) {
-            if (free(port)
-                    && free(port - LocalCluster.REGISTRY_OFFSET)
-                    && free(port + 1 - LocalCluster.REGISTRY_OFFSET)
-                    && free(port + 1)
-                    && free(port + LocalCluster.CONSOLE_OFFSET)
-                    && free(port + 1 + LocalCluster.CONSOLE_OFFSET)
-                    && free(port + LocalCluster.METRICS_OFFSET)
-                    && free(port + 1 + LocalCluster.METRICS_OFFSET)) {
-                return port;
-            }
-        }
-        throw new IOException("no free ports");
-    }
-
-    private static boolean free(int port) {
-        try {
-            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.cli.CommandFixture;
 import io.flotilla.client.FakeKafka;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
@@ -93,7 +94,7 @@ class CheckCommandTest extends CommandFixture {
         assertThat(err()).contains("--source HOST:PORT");
         run(2, "mirror check --source 127.0.0.1:1 --topics (");
         assertThat(err()).contains("--topics is not a valid regular expression");
-        run(1, "mirror check --source " + OneBroker.freeAddress());
+        run(1, "mirror check --source " + FreePorts.address());
         assertThat(err()).contains("cannot connect", "check --source").doesNotContain("--bootstrap");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.cli.Flotilla;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.mirror.Mirrors;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.JoinGroupResponse;
 import java.io.ByteArrayInputStream;
@@ -40,9 +41,9 @@ class MovingGroupsTest {
                 "100",
                 "mirror.promotion.quiet.ms",
                 "100"));
-        String address = OneBroker.freeAddress();
+        String address = FreePorts.address();
         properties.put("mirror.link.back.bootstrap.servers", address);
-        properties.put("schema.registry.listener", OneBroker.freeAddress());
+        properties.put("schema.registry.listener", FreePorts.address());
         there = OneBroker.start(dir.resolve("there"), "PLAINTEXT", properties);
         properties.remove("schema.registry.listener");
         Path file = Files.writeString(dir.resolve("old.properties"), "bootstrap.servers=" + there.address());

@@ -2,9 +2,7 @@ package io.flotilla.cli.mirror;
 
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.flotilla.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** A cluster of one broker in this process. */
 public record OneBroker(Broker broker, String address) implements AutoCloseable {
     public static OneBroker start(Path directory, String protocol, Map<String, String> settings) throws Exception {
-        return start(directory, protocol, freeAddress(), settings);
+        return start(directory, protocol, FreePorts.address(), settings);
     }
 
     static OneBroker start(Path directory, String protocol, String address, Map<String, String> settings)
@@ -21,17 +19,11 @@ public record OneBroker(Broker broker, String address) implements AutoCloseable 
         Map<String, String> properties = new HashMap<>(settings);
         properties.put("node.id", "1");
         properties.put("log.dirs", directory.toString());
-        properties.put("metrics.listener", freeAddress());
+        properties.put("metrics.listener", FreePorts.address());
         properties.put("listeners", protocol + "://" + address);
         Broker broker = Broker.start(BrokerConfig.of(properties));
         broker.ready().get(60, TimeUnit.SECONDS);
         return new OneBroker(broker, address);
-    }
-
-    static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
     }
 
     @Override

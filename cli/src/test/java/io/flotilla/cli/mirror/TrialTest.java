@@ -8,6 +8,7 @@ import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.Mirrors;
 import io.flotilla.client.mirror.TrialReporter;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.message.ReportReturnRequest;
 import io.flotilla.wire.message.ReturnEvent;
 import io.flotilla.wire.message.ReturnProgress;
@@ -42,7 +43,7 @@ class TrialTest extends CommandFixture {
     @BeforeEach
     void promoteOrders() throws Exception {
         source = OneBroker.start(dir.resolve("old"), "PLAINTEXT", Map.of("offsets.topic.num.partitions", "1"));
-        startHere(OneBroker.freeAddress());
+        startHere(FreePorts.address());
         create(source, "orders", 2);
         assertThat(must(here, CREATE)).doesNotContain("earlier move", "old offsets");
         awaitRecords("orders", 2);

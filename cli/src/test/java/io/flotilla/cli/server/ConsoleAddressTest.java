@@ -11,11 +11,11 @@ import io.flotilla.cli.Flotilla;
 import io.flotilla.console.Console;
 import io.flotilla.console.ConsoleSettings;
 import io.flotilla.testing.Await;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class ConsoleAddressTest extends CommandFixture {
 
     @BeforeEach
     void start() throws Exception {
-        List<String> inner = List.of(freeAddress(), freeAddress());
+        List<String> inner = List.of(FreePorts.address(), FreePorts.address());
         bootstrap = inner.get(0);
         for (int id = 1; id <= 2; id++) {
             Map<String, String> properties = new HashMap<>();
@@ -61,7 +61,7 @@ class ConsoleAddressTest extends CommandFixture {
             properties.put("metrics.listener", "127.0.0.1:0");
             properties.put("console.listener", "127.0.0.1:0");
             properties.put("controller.quorum.voters", "1@" + inner.get(0) + ",2@" + inner.get(1));
-            properties.put("listeners", "PLAINTEXT://" + inner.get(id - 1) + ",SASL_PLAINTEXT://" + freeAddress());
+            properties.put("listeners", "PLAINTEXT://" + inner.get(id - 1) + ",SASL_PLAINTEXT://" + FreePorts.address());
             properties.put("inter.broker.secret", "known-to-the-brokers-only");
             properties.put("sasl.enabled.mechanisms", "PLAIN");
             properties.put(
@@ -169,11 +169,5 @@ class ConsoleAddressTest extends CommandFixture {
                 .findFirst()
                 .orElseThrow()
                 .group(1);
-    }
-
-    private static String freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + free.getLocalPort();
-        }
     }
 }

@@ -10,9 +10,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.iceberg.catalog.CatalogServer;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,16 +69,12 @@ final class LongLivedTableTest {
     private volatile Process broker;
 
     private final Semaphore commits = new Semaphore(0);
-    private final String address;
+    private final String address = FreePorts.address();
     private volatile TableMetadata latest;
     private volatile String killAt;
     private int starts;
 
-    LongLivedTableTest() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
-    }
+    LongLivedTableTest() throws IOException {}
 
     @AfterEach
     void killBroker() throws InterruptedException {

@@ -6,7 +6,7 @@ import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.PortBinding;
 import com.github.dockerjava.api.model.Ports;
 import io.flotilla.itests.harness.Command;
-import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

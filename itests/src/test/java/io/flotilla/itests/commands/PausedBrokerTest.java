@@ -7,10 +7,10 @@ import io.flotilla.cli.Flotilla;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Command;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -81,7 +81,7 @@ final class PausedBrokerTest {
     private final ProcessCluster cluster = ProcessCluster.stopped(3, TestDirectory.empty("paused-broker"));
     private final String bootstrap = "127.0.0.1:" + cluster.port(1);
     private final Cli cli = new Cli(bootstrap, "");
-    private final String console = "127.0.0.1:" + FreePorts.find(1)[0];
+    private final String console = FreePorts.address();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.itests.harness.Browser;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.Screenshots;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class ClientsPageTest {
 
     @Test
     void showsClientsAndTheirMetrics() throws Exception {
-        String console = "127.0.0.1:" + FreePorts.find(1)[0];
+        String console = FreePorts.address();
         try (ProcessCluster cluster = ProcessCluster.stopped(1, TestDirectory.empty("clients-page"));
                 Browser browser = new Browser()) {
             cluster.startBroker(1, Release.PRESENT, Map.of("console.listener", console));

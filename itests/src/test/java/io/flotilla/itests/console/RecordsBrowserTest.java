@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Browser;
 import io.flotilla.itests.harness.Clients;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class RecordsBrowserTest {
     static void start() throws IOException {
         browser = new Browser();
         chrome = (ChromeDriver) browser.driver();
-        String address = "127.0.0.1:" + FreePorts.find(1)[0];
+        String address = FreePorts.address();
         cluster = ProcessCluster.stopped(1, DIR);
         cluster.startBroker(
                 1,

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.Flotilla;
 import io.flotilla.itests.harness.Browser;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.Distribution;
-import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,9 +8,9 @@ import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.CommittedReader;
 import io.flotilla.itests.harness.ExactCounter;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.SecuredCluster;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -59,7 +59,7 @@ final class TopicRulesExampleTest {
             assertEvasionsFail(admin.cli());
             Map<String, String> login = new HashMap<>();
             admin.settings().forEach((name, value) -> login.put(name, value.toString()));
-            try (ConnectWorker worker = new ConnectWorker(admin, FreePorts.find(1)[0], directory);
+            try (ConnectWorker worker = new ConnectWorker(admin, FreePorts.one(), directory);
                     ExactCounter counter =
                             new ExactCounter(admin.bootstrap(), INPUT, OUTPUT, directory.resolve("state"), login);
                     CommittedReader reader = new CommittedReader(admin.clients(), OUTPUT)) {

@@ -8,10 +8,10 @@ import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.CommittedReader;
 import io.flotilla.itests.harness.ExactCounter;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Screenshots;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,7 @@ final class StreamsWarmupTest {
 
     @Test
     void aTaskMovesAfterItsWarmupStandbysChangeZonesAndTheTopologyShows() throws Exception {
-        String console = "127.0.0.1:" + FreePorts.find(1)[0];
+        String console = FreePorts.address();
         Map<String, String> properties = Map.of(
                 "console.listener", console,
                 "offsets.topic.num.partitions", "1",

@@ -1,5 +1,6 @@
 package io.flotilla.itests.harness;
 
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.flotilla.itests.harness;
 
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ public final class Bench {
 
     /** Runs a benchmark to its end, and prints its output. Its programs ask no cloud's metadata service for credentials. */
     public static Command.Result run(String... arguments) {
-        int firstPort = FreePorts.findRun(PORTS, 0);
+        int firstPort = FreePorts.findRun(PORTS);
         Command.Result result = Command.of("env", "AWS_EC2_METADATA_DISABLED=true")
                 .and(Path.of(System.getProperty("java.home"), "bin", "java").toString())
                 .and("-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dflotilla.home=" + CHECKOUT)

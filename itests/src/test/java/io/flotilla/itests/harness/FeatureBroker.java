@@ -1,5 +1,6 @@
 package io.flotilla.itests.harness;
 
+import io.flotilla.testing.FreePorts;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.cli.server.BrowserRelay;
 import io.flotilla.console.Console;
 import io.flotilla.console.ConsoleSettings;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ public final class SaslBroker implements AutoCloseable {
     public static final String PASSWORD = "admin-s3cret";
 
     public final Path data;
-    public final String bootstrap = "127.0.0.1:" + FreePorts.find(1)[0];
+    public final String bootstrap = FreePorts.address();
     private final BrokerConfig config;
     private Broker broker;
 

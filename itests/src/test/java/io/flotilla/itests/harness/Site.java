@@ -1,5 +1,6 @@
 package io.flotilla.itests.harness;
 
+import io.flotilla.testing.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

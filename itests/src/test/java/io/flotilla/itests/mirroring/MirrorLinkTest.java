@@ -14,10 +14,10 @@ import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Clients;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.SaslBroker;
 import io.flotilla.itests.harness.TestCertificates;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("full")
 class MirrorLinkTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final String TARGET = "127.0.0.1:" + FreePorts.find(1)[0];
+    private static final String TARGET = FreePorts.address();
 
     private static SaslBroker source;
     private static Broker target;
@@ -86,7 +86,7 @@ class MirrorLinkTest {
         link(properties, "anonymous", "PLAIN", SaslBroker.PASSWORD);
         properties.put("mirror.link.anonymous.security.protocol", "SSL");
         properties.put("mirror.link.plaintext.bootstrap.servers", source.bootstrap);
-        properties.put("mirror.link.closed.bootstrap.servers", "127.0.0.1:" + FreePorts.find(1)[0]);
+        properties.put("mirror.link.closed.bootstrap.servers", FreePorts.address());
         properties.put("mirror.link.self.bootstrap.servers", TARGET);
         target = Broker.start(BrokerConfig.of(properties));
         target.ready().get(60, TimeUnit.SECONDS);

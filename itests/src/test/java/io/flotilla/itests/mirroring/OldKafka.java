@@ -2,8 +2,8 @@ package io.flotilla.itests.mirroring;
 
 import io.flotilla.itests.harness.Background;
 import io.flotilla.itests.harness.Clients;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.Program;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.flotilla.itests.harness.Account;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Command;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.SecuredCluster;
 import io.flotilla.itests.harness.TestCertificates;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 final class TeamSchemasTest {
-    private final RegistryAt registry = new RegistryAt(FreePorts.find(1)[0]);
+    private final RegistryAt registry = new RegistryAt(FreePorts.one());
     private final String url = "https://" + registry.address();
     private final List<String> topics = new ArrayList<>();
 

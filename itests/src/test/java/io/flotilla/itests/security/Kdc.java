@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Background;
 import io.flotilla.itests.harness.Command;
-import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class Kdc implements AutoCloseable {
                         .works(),
                 "MIT Kerberos is not installed; on Debian: apt-get install krb5-kdc krb5-admin-server krb5-user"
                         + " libsasl2-modules-gssapi-mit");
-        int port = FreePorts.find(1)[0];
+        int port = FreePorts.one();
         Files.writeString(conf(), """
                 [libdefaults]
                 default_realm = %1$s

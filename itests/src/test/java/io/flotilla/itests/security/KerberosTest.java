@@ -13,12 +13,12 @@ import io.flotilla.itests.harness.BrokerProcess;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.Command;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.InstalledClients;
 import io.flotilla.itests.harness.KafkaTools;
 import io.flotilla.itests.harness.RawConnection;
 import io.flotilla.itests.harness.Site;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.sasl.KerberosClient;
 import io.flotilla.wire.sasl.KerberosLogin;
 import java.io.EOFException;
@@ -363,7 +363,7 @@ final class KerberosTest {
                         "encryption type camellia128-cts-cmac")
                 .forEach((entry, message) -> assertThatThrownBy(() -> startBroker(Map.of(
                                         "listeners",
-                                        "SASL_PLAINTEXT://127.0.0.1:" + FreePorts.find(1)[0],
+                                        "SASL_PLAINTEXT://127.0.0.1:" + FreePorts.one(),
                                         "sasl.enabled.mechanisms",
                                         "GSSAPI",
                                         "listener.name.sasl_plaintext.gssapi.sasl.jaas.config",
@@ -378,7 +378,7 @@ final class KerberosTest {
         admin.out("topic create mirrored --partitions 1");
         Clients source = java("admin", "admin");
         source.produce(new TopicPartition("mirrored", 0), "first");
-        String address = "127.0.0.1:" + FreePorts.find(1)[0];
+        String address = FreePorts.address();
         Map<String, String> properties = new HashMap<>(Map.of("listeners", "PLAINTEXT://" + address));
         Map.of("old", "admin", "wrong", "bob").forEach((link, keytab) -> {
             properties.put("mirror.link." + link + ".bootstrap.servers", "localhost:" + port);

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.Command;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.InstalledClients;
 import io.flotilla.itests.harness.SaslBroker;
 import io.flotilla.itests.harness.TestCertificates;
+import io.flotilla.testing.FreePorts;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class OAuthTest {
     /** Java's client reads tokens only from the URLs in this system property. */
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
-    private static final int PORT = FreePorts.find(1)[0];
+    private static final int PORT = FreePorts.one();
     private static MockOAuth2Server issuer;
     private static SaslBroker broker;
 

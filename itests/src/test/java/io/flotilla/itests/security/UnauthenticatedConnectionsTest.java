@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Clients;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Site;
 import io.flotilla.itests.harness.TestCertificates;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.ShareConsumers;
@@ -13,6 +12,7 @@ import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.itests.schemas.RegistryAt;
 import io.flotilla.itests.tiering.Backup;
 import io.flotilla.itests.tiering.TieredTopic;
+import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClusterRestoreTest {
     private static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qk";
 
-    private final RegistryAt registry = new RegistryAt(FreePorts.find(1)[0]);
+    private final RegistryAt registry = new RegistryAt(FreePorts.one());
     private Path store;
     private ProcessCluster cluster;
     private Cli cli;

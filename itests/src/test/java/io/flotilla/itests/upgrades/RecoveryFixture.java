@@ -7,13 +7,13 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.log.counter.DirectoryCounter;
 import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.log.meta.LastStop;
 import io.flotilla.log.meta.MetaProperties;
 import io.flotilla.raft.core.RecoveryTerms;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.message.ClusterIdRecord;
 import io.flotilla.wire.message.ClusterRecoveryRecord;
 import java.io.IOException;
@@ -114,6 +114,6 @@ record RecoveryFixture(Clients clients, Path data) {
     }
 
     private static String address() {
-        return "127.0.0.1:" + FreePorts.find(1)[0];
+        return FreePorts.address();
     }
 }

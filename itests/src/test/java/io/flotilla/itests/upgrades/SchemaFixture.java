@@ -2,8 +2,8 @@ package io.flotilla.itests.upgrades;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.itests.harness.FreePorts;
 import io.flotilla.itests.schemas.RegistryAt;
+import io.flotilla.testing.FreePorts;
 import java.util.Map;
 
 /**
@@ -17,7 +17,7 @@ final class SchemaFixture {
             "schemaType", "PROTOBUF",
             "schema", "edition = '2023'; message Order { int32 id = 1 [features.field_presence = IMPLICIT]; }");
 
-    private final RegistryAt registry = new RegistryAt(FreePorts.find(1)[0]);
+    private final RegistryAt registry = new RegistryAt(FreePorts.one());
 
     Map<String, String> properties() {
         return Map.of("schema.registry.listener", registry.address());

@@ -7,7 +7,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
-import io.flotilla.itests.harness.FreePorts;
+import io.flotilla.testing.FreePorts;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.AlterConfigsRequest;
 import io.flotilla.wire.message.AlterConfigsResponse;
@@ -68,7 +68,7 @@ record SettingsFixture(Clients clients) {
 
     /** The writing broker needs a catalog's address, but no catalog: a table keeps its progress outside the cluster. */
     static Map<String, String> properties() {
-        return Map.of("iceberg.catalog.uri", "http://127.0.0.1:" + FreePorts.find(1)[0]);
+        return Map.of("iceberg.catalog.uri", "http://127.0.0.1:" + FreePorts.one());
     }
 
     void write() throws Exception {
