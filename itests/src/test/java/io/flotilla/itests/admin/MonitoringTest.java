@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +83,12 @@ final class MonitoringTest {
         TopicPartition partition = new TopicPartition("monitored", 0);
         clients.createTopic(partition.topic(), 1);
         clients.produce(partition, "a", "b", "c");
+        // Only a group that has had a member counts rebalances.
+        try (KafkaConsumer<String, String> member = clients.consumer(Map.of("group.id", "members"))) {
+            member.subscribe(List.of(partition.topic()));
+            Clients.poll(member, 3);
+            member.commitSync();
+        }
         try (Admin admin = clients.admin()) {
             Clients.get(admin.alterConsumerGroupOffsets("monitors", Map.of(partition, new OffsetAndMetadata(1)))
                     .all());
