@@ -69,10 +69,6 @@ record Track(List<Point> points) {
                 .reduce((earlier, later) -> later);
     }
 
-    boolean sharesMemberWith(Track other) {
-        return member().map(Group.Member::id).equals(other.member().map(Group.Member::id));
-    }
-
     /** Whether the group has read all that the partition had at the first sample. */
     boolean keepsUp() {
         return position() >= first().end();
