@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -104,7 +103,7 @@ public final class KafkaSettings {
                 return false;
             }
             return type == ValueType.LIST
-                    ? items(defaultText).containsAll(items(text))
+                    ? Parsers.items(defaultText).containsAll(Parsers.items(text))
                     : defaultText.equalsIgnoreCase(text);
         }
     }
@@ -120,10 +119,6 @@ public final class KafkaSettings {
         return exact != null
                 ? exact
                 : PATTERNS.stream().filter(row -> row.matches(name)).findFirst().orElse(null);
-    }
-
-    private static List<String> items(String list) {
-        return Arrays.stream(list.split(",", -1)).map(String::trim).toList();
     }
 
     private static SortedMap<String, Row> load() {
