@@ -113,14 +113,14 @@ public record IcebergTopic(
     /** Takes what is set on a topic, which the metadata leader has checked. */
     public static IcebergTopic of(Map<String, String> topic) {
         return new IcebergTopic(
-                Mode.valueOf(value(MODE, topic).toUpperCase(Locale.ROOT)),
-                value(TABLE, topic),
-                value(HOLD_MS, topic),
-                value(HOLD_BYTES, topic),
-                Partitioning.valueOf(value(PARTITIONING, topic).toUpperCase(Locale.ROOT)),
-                Upkeep.valueOf(value(UPKEEP, topic).toUpperCase(Locale.ROOT)),
-                value(DEFAULT_SCHEMA, topic),
-                value(CONTINUE, topic));
+                Mode.valueOf(MODE.valueIn(topic).toUpperCase(Locale.ROOT)),
+                TABLE.valueIn(topic),
+                HOLD_MS.valueIn(topic),
+                HOLD_BYTES.valueIn(topic),
+                Partitioning.valueOf(PARTITIONING.valueIn(topic).toUpperCase(Locale.ROOT)),
+                Upkeep.valueOf(UPKEEP.valueIn(topic).toUpperCase(Locale.ROOT)),
+                DEFAULT_SCHEMA.valueIn(topic),
+                CONTINUE.valueIn(topic));
     }
 
     /** Whether a new topic with this unchecked setting would have a table, or name one. */
@@ -139,11 +139,6 @@ public record IcebergTopic(
     public String tableName(String topic, String defaultNamespace) {
         String name = table.isEmpty() ? topic.toLowerCase(Locale.ROOT).replaceAll("[.-]", "_") : table;
         return name.contains(".") ? name : defaultNamespace + "." + name;
-    }
-
-    private static <T> T value(Property<T> property, Map<String, String> topic) {
-        String text = topic.get(property.name());
-        return text == null ? property.defaultValue() : property.parse(text);
     }
 
     private static Property.Draft<String> matching(String name, String pattern, String allowed) {

@@ -46,16 +46,11 @@ public record RetentionHold(List<String> groups, long maxMs, long maxBytes) {
 
     /** Takes what is set on a topic, which the metadata leader has checked. */
     public static RetentionHold of(Map<String, String> topic) {
-        return new RetentionHold(value(GROUPS, topic), value(MS, topic), value(BYTES, topic));
+        return new RetentionHold(GROUPS.valueIn(topic), MS.valueIn(topic), BYTES.valueIn(topic));
     }
 
     public boolean isOn() {
         return !groups.isEmpty();
-    }
-
-    private static <T> T value(Property<T> property, Map<String, String> topic) {
-        String text = topic.get(property.name());
-        return text == null ? property.defaultValue() : property.parse(text);
     }
 
     private static List<String> parseGroups(String text) {

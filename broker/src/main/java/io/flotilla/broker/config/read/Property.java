@@ -4,6 +4,7 @@ import io.flotilla.wire.format.FormatGate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -142,6 +143,12 @@ public final class Property<T> {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + trimmed + "' is not allowed; must be " + allowed, e);
         }
+    }
+
+    /** The parsed value among these settings, or the default if they lack it. */
+    public T valueIn(Map<String, String> settings) {
+        String text = settings.get(name);
+        return text == null ? defaultValue : parse(text);
     }
 
     @Override

@@ -96,9 +96,8 @@ public final class Subscription {
     }
 
     private static <T> T value(Property<T> property, Map<String, String> settings) {
-        String text = settings.get(property.name());
         try {
-            return text == null ? property.defaultValue() : property.parse(text);
+            return property.valueIn(settings);
         } catch (IllegalArgumentException e) {
             throw new InvalidException(ErrorCode.INVALID_CONFIG, property.name() + ": " + e.getMessage());
         }
