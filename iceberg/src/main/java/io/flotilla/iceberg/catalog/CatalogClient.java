@@ -1,5 +1,6 @@
 package io.flotilla.iceberg.catalog;
 
+import io.flotilla.broker.env.Clock;
 import io.flotilla.iceberg.commit.Tables;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.progress.Target;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.TableIdentifier;
@@ -46,21 +46,24 @@ public final class CatalogClient implements Tables, AutoCloseable {
     private final AtomicReference<@Nullable RESTCatalog> connected = new AtomicReference<>();
     private final MetadataLimiter limiter;
     private final CatalogLogin login;
+    private final Clock clock;
 
     /**
      * Creates a client without connecting.
      *
      * @param properties those of Iceberg's client, such as {@code uri}
      * @param maxMetadataBytes how much of the tables' JSON it parses at once
+     * @param clock the cluster's time
      */
-    public CatalogClient(Map<String, String> properties, long maxMetadataBytes, LongSupplier nanoTime) {
+    public CatalogClient(Map<String, String> properties, long maxMetadataBytes, Clock clock) {
+        this.clock = clock;
         this.limiter = new MetadataLimiter(maxMetadataBytes);
         this.properties.putAll(properties);
         if ("urlconnection".equalsIgnoreCase(properties.get(HTTP_CLIENT))) {
             LOG.warn("Ignoring iceberg.catalog.{}: Flotilla has only the Apache client", HTTP_CLIENT);
             this.properties.remove(HTTP_CLIENT);
         }
-        this.login = new CatalogLogin(EnvironmentUtil.resolveAll(properties), nanoTime);
+        this.login = new CatalogLogin(EnvironmentUtil.resolveAll(properties), clock::nanoTime);
         SharedLoginManager.register(this.properties, login);
     }
 
@@ -106,7 +109,7 @@ public final class CatalogClient implements Tables, AutoCloseable {
             TableCreation.requireFit(table);
             new TableCreation(catalog()).addProperties(load(name));
             // A snapshot, unlike a property, lets only one of two topics claim the table.
-            new TableVersion(name, table, initial, limiter).append(List.of(), initial);
+            new TableVersion(name, table, initial, limiter, clock).append(List.of(), initial);
             table = load(name);
         }
         return version(name, table);
@@ -114,7 +117,7 @@ public final class CatalogClient implements Tables, AutoCloseable {
 
     /** Prepares a table from {@link #load} for one commit. Throws if its progress is unknown. */
     public TableVersion version(String name, Table table) {
-        return new TableVersion(name, table, StoredProgress.read(table), limiter);
+        return new TableVersion(name, table, StoredProgress.read(table), limiter, clock);
     }
 
     private RESTCatalog catalog() {

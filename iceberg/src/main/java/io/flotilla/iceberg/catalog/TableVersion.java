@@ -2,6 +2,7 @@ package io.flotilla.iceberg.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.broker.env.Clock;
 import io.flotilla.iceberg.commit.Tables;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.wire.message.ExportTableResponse.File;
@@ -17,6 +18,7 @@ import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
@@ -36,6 +38,9 @@ public final class TableVersion implements Tables.Version {
     /** The JSON of one snapshot, without its offsets. */
     private static final long SNAPSHOT_BYTES = 1_000;
 
+    /** How far Iceberg's library lets a snapshot's time lie after the next one's. */
+    private static final long MAX_AHEAD_MS = 60_000;
+
     /** Iceberg's shared pool would hold up the JVM's exit for two minutes while the store hangs. */
     private static final ExecutorService CALLING_THREAD = MoreExecutors.newDirectExecutorService();
 
@@ -44,13 +49,15 @@ public final class TableVersion implements Tables.Version {
     private final TableOperations operations;
     private final Progress progress;
     private final MetadataLimiter limiter;
+    private final Clock clock;
 
-    TableVersion(String name, Table table, Progress progress, MetadataLimiter limiter) {
+    TableVersion(String name, Table table, Progress progress, MetadataLimiter limiter, Clock clock) {
         this.name = name;
         this.table = table;
         this.operations = ((HasTableOperations) table).operations();
         this.progress = progress;
         this.limiter = limiter;
+        this.clock = clock;
     }
 
     /** Only for reading, and for writing data files. */
@@ -172,9 +179,17 @@ public final class TableVersion implements Tables.Version {
         update.scanManifestsWith(CALLING_THREAD);
         update.writeManifestsWith(CALLING_THREAD, 1);
         update.commit();
+        requireNotAhead(draft.current().currentSnapshot());
         return commit(TableMetadata.buildFrom(draft.current())
                 .setProperties(StoredProgress.properties(next, draft.current().lastSequenceNumber()))
                 .build());
+    }
+
+    /** The library stamps a snapshot by the system clock. One from the future would block all commits until that time has come. */
+    private void requireNotAhead(Snapshot snapshot) {
+        if (snapshot.timestampMillis() - clock.millis() > MAX_AHEAD_MS) {
+            throw new IllegalStateException("The clock of the committing broker is over a minute ahead; correct it");
+        }
     }
 
     private boolean commit(TableMetadata updated) {

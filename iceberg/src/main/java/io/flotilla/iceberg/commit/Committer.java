@@ -136,7 +136,6 @@ public final class Committer {
         if (stopped) {
             throw new CancellationException();
         }
-        SnapshotTime.requireNotAhead(context.clock());
         Tables.Version table = ownership.open();
         known = table.progress();
         return table;

@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.flotilla.broker.memory.Lease;
 import io.flotilla.iceberg.catalog.TableVersion;
-import io.flotilla.iceberg.commit.SnapshotTime;
 import io.flotilla.iceberg.rows.FileMerger;
 import io.flotilla.iceberg.rows.OwnFiles;
 import java.io.IOException;
@@ -80,7 +79,6 @@ final class SmallFileMerge implements TableUpkeep.Task {
                 if (context.clock().nanoTime() - startNanos > MAX_FILE_AGE_NANOS) {
                     throw new IllegalStateException("A merge took over an hour; check the store");
                 }
-                SnapshotTime.requireNotAhead(context.clock());
                 return newest.replace(snapshot, removed, added);
             });
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.config.iceberg.IcebergTopic;
+import io.flotilla.broker.env.SystemClock;
 import io.flotilla.iceberg.catalog.CatalogServer.Refusal;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.progress.Target;
@@ -149,7 +150,7 @@ final class TableCreationTest {
     }
 
     private Progress open(UUID topicId) {
-        try (CatalogClient client = new CatalogClient(properties, Long.MAX_VALUE, System::nanoTime)) {
+        try (CatalogClient client = new CatalogClient(properties, Long.MAX_VALUE, new SystemClock())) {
             return client.open(
                             new Target(topicId, "orders", TABLE, IcebergTopic.of(Map.of())),
                             Progress.initial(topicId, 1))

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.env.SystemClock;
 import io.flotilla.iceberg.TableCluster;
 import io.flotilla.iceberg.catalog.CatalogServer.Refusal;
 import io.flotilla.iceberg.catalog.CatalogServer.Request;
@@ -74,7 +75,7 @@ final class TokenRenewalTest {
             }
             return answer(request);
         });
-        try (CatalogClient client = new CatalogClient(properties, Long.MAX_VALUE, System::nanoTime)) {
+        try (CatalogClient client = new CatalogClient(properties, Long.MAX_VALUE, new SystemClock())) {
             TableCluster.await(() -> {
                 try {
                     client.load("lake.t").io().deleteFile("s3://v1/object");

@@ -7,6 +7,7 @@ import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.iceberg.TableCluster;
 import io.flotilla.iceberg.catalog.CatalogClient;
 import io.flotilla.iceberg.catalog.CatalogServer;
+import io.flotilla.iceberg.catalog.SkewedClock;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.progress.Target;
 import io.flotilla.iceberg.rows.TableLayout;
@@ -44,8 +45,10 @@ final class CommitRacesTest {
     @AutoClose
     private final CatalogServer server = new CatalogServer();
 
+    private final SkewedClock clusterTime = new SkewedClock();
+
     @AutoClose
-    private final CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE, System::nanoTime);
+    private final CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE, clusterTime);
 
     private final ManualClock clock = new ManualClock();
     private UUID topicId = new UUID(1, 1);
@@ -127,13 +130,13 @@ final class CommitRacesTest {
 
     @Test
     void aBrokerWhoseClockIsAheadAddsNoSnapshot() throws IOException {
-        clock.skewMs = 86_400_000;
+        clusterTime.systemAheadMs = 86_400_000;
         Committer committer = commitUpTo(200);
         committer.step().join();
         assertThat(rows()).isEqualTo(100);
         assertThat(committer.status().problem()).contains("clock");
 
-        clock.skewMs = 30_000;
+        clusterTime.systemAheadMs = 30_000;
         committer.step().join();
         assertThat(rows()).isEqualTo(200);
     }
@@ -234,7 +237,7 @@ final class CommitRacesTest {
 
     @Test
     void largeMetadataIsParsedByOneThreadAtATime() throws InterruptedException {
-        try (CatalogClient limited = new CatalogClient(server.clientProperties(), 1_500, System::nanoTime)) {
+        try (CatalogClient limited = new CatalogClient(server.clientProperties(), 1_500, clusterTime)) {
             Tables.Version version = limited.open(target(), Progress.initial(topicId, 1));
             Thread loader = new Thread(() -> limited.load(TABLE));
             CompletableFuture<Boolean> waited = new CompletableFuture<>();

@@ -4,12 +4,6 @@ import io.flotilla.broker.env.Clock;
 
 final class ManualClock implements Clock {
     long nowMs;
-    long skewMs;
-
-    @Override
-    public long skewMs() {
-        return skewMs;
-    }
 
     @Override
     public long millis() {

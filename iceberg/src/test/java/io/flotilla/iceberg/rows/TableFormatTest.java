@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.iceberg.IcebergTopic;
+import io.flotilla.broker.env.SystemClock;
 import io.flotilla.iceberg.catalog.CatalogClient;
 import io.flotilla.iceberg.catalog.CatalogServer;
 import io.flotilla.iceberg.catalog.StoredProgress;
@@ -79,7 +80,7 @@ final class TableFormatTest {
     private Map<String, byte[]> write() throws IOException {
         Target target = new Target(TOPIC, "orders", NAME, IcebergTopic.of(Map.of("iceberg.partitioning", "month")));
         try (CatalogServer server = new CatalogServer();
-                CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE, System::nanoTime)) {
+                CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE, new SystemClock())) {
             client.open(target, Progress.initial(TOPIC, 2));
             DataFile data;
             try (TableWriter writer = new TableWriter(client.load(NAME), table.decoding(table), TestTable.MEMORY)) {

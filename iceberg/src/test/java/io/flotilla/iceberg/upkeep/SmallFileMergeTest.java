@@ -55,12 +55,12 @@ final class SmallFileMergeTest {
     void aClockThatIsAheadDelaysTheMerge() {
         lake.export(6);
         long exported = lake.snapshot();
-        lake.skewMs = 61_000;
+        lake.clusterTime.systemAheadMs = 600_000;
         lake.step();
         lake.step();
         assertThat(lake.snapshot()).isEqualTo(exported);
         assertThat(lake.upkeep.problem()).contains("over a minute ahead");
-        lake.skewMs = 0;
+        lake.clusterTime.systemAheadMs = 0;
         lake.settle();
         assertThat(lake.files()).hasSize(1);
         assertThat(lake.offsets()).isEqualTo(range(0, 12));

@@ -9,6 +9,7 @@ import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.iceberg.catalog.CatalogClient;
 import io.flotilla.iceberg.catalog.CatalogServer;
+import io.flotilla.iceberg.catalog.SkewedClock;
 import io.flotilla.iceberg.commit.CommitLock;
 import io.flotilla.iceberg.commit.Tables;
 import io.flotilla.iceberg.progress.Progress;
@@ -45,14 +46,14 @@ final class UpkeepFixture implements Clock, AutoCloseable {
     final CatalogServer server = new CatalogServer();
     final ListedStore store = new ListedStore();
     final MemoryPool memory = MemoryPool.standalone(Pool.ICEBERG, 64 << 20, this::nanoTime);
+    final SkewedClock clusterTime = new SkewedClock();
     private final CatalogClient client = new CatalogClient(
             Map.of("uri", server.clientProperties().get("uri"), "io-impl", ListedStore.class.getName()),
             Long.MAX_VALUE,
-            System::nanoTime);
+            clusterTime);
 
     TableUpkeep upkeep = newUpkeep(TOPIC, "on");
     long clockErrorMs;
-    long skewMs;
     private long elapsedMs;
 
     UpkeepFixture() throws IOException {}
@@ -181,11 +182,6 @@ final class UpkeepFixture implements Clock, AutoCloseable {
     @Override
     public long millis() {
         return System.currentTimeMillis() + elapsedMs + clockErrorMs;
-    }
-
-    @Override
-    public long skewMs() {
-        return skewMs;
     }
 
     @Override
