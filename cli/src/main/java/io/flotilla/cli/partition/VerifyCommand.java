@@ -1,9 +1,11 @@
 package io.flotilla.cli.partition;
 
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.PartitionName;
 import io.flotilla.cli.output.Json;
+import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.ReplicaComparison;
 import io.flotilla.client.admin.ReplicaComparison.Finding;
 import io.flotilla.client.admin.ReplicaComparison.Kind;
@@ -11,6 +13,7 @@ import io.flotilla.client.admin.ReplicaComparison.Result;
 import io.flotilla.client.admin.ReplicaReports;
 import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -75,9 +78,14 @@ final class VerifyCommand implements Callable<Integer> {
             }
             try (ReplicaComparison comparison = new ReplicaComparison(client, reports.brokers())) {
                 for (String wanted : all ? known.keySet() : names()) {
-                    results.add(compare(comparison, known.get(wanted)));
+                    Result result = compare(comparison, known.get(wanted));
+                    if (all && !result.same() && wasDeleted(client, known.get(wanted).get(0))) {
+                        spec.commandLine().getErr().println("warning: skipped " + wanted + ", whose topic was deleted");
+                        continue;
+                    }
+                    results.add(result);
                     if (!json) {
-                        print(results.get(results.size() - 1));
+                        print(result);
                     }
                 }
             }
@@ -124,6 +132,21 @@ final class VerifyCommand implements Callable<Integer> {
             members.add(0, best.leaderId());
         }
         return comparison.compare(best, members);
+    }
+
+    /** Whether the metadata has dropped the replica's topic, or given its name to another. False if no broker can tell. */
+    private static boolean wasDeleted(KafkaClient client, DescribeReplicasResponse.Replica replica) {
+        if (replica.topic().equals(TopicNames.CLUSTER_METADATA)) {
+            return false;
+        }
+        try {
+            return client.metadata(List.of(replica.topic()), false).topics().stream()
+                    .anyMatch(topic -> topic.errorCode() == ErrorCode.NONE.code()
+                            ? !topic.topicId().equals(replica.topicId())
+                            : topic.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+        } catch (ClientException e) {
+            return false;
+        }
     }
 
     private void print(Result result) {

@@ -12,12 +12,17 @@ import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.MetadataRequest;
+import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.RangeChecksumRequest;
 import io.flotilla.wire.message.RangeChecksumResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code flotilla partition}: what it makes of the answers of several brokers. */
 class PartitionCommandTest extends CommandFixture {
@@ -58,6 +63,49 @@ class PartitionCommandTest extends CommandFixture {
             assertThat(out())
                     .startsWith(
                             "orders-0: replicas on brokers [1, 2] could not all be compared\n  broker 2: unreachable: ");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "orders, UNKNOWN_TOPIC_OR_PARTITION, 0, true",
+        "orders, NONE, 8, true",
+        "orders, NONE, 7, false",
+        "orders, TOPIC_AUTHORIZATION_FAILED, 0, false",
+        "__cluster_metadata, UNKNOWN_TOPIC_OR_PARTITION, 0, false"
+    })
+    void verifyingAllSkipsOnlyATopicThatWasDeletedMeanwhile(String topic, ErrorCode lookup, int idNow, boolean skipped)
+            throws IOException {
+        try (FakeKafka kafka = new FakeKafka()) {
+            answerCluster(kafka, kafka.bootstrap());
+            DescribeReplicasResponse replicas = ReportedReplicas.answer(
+                    1,
+                    ReportedReplicas.leading(1, 3, 0)
+                            .topic(topic)
+                            .topicId(new UUID(0, 7))
+                            .voters(List.of(1))
+                            .assigned(List.of(1)));
+            kafka.on(ApiKey.DESCRIBE_REPLICAS, DescribeReplicasRequest.class, request -> replicas);
+            kafka.on(ApiKey.RANGE_CHECKSUM, RangeChecksumRequest.class, request -> RangeChecksumResponse.builder()
+                    .errorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code())
+                    .build());
+            HostPort address = HostPort.parse(kafka.bootstrap());
+            kafka.on(ApiKey.METADATA, MetadataRequest.class, request -> MetadataResponse.builder()
+                    .brokers(List.of(MetadataResponse.Broker.builder()
+                            .nodeId(1)
+                            .host(address.host())
+                            .port(address.port())
+                            .build()))
+                    .topics(List.of(MetadataResponse.Topic.builder()
+                            .name(topic)
+                            .errorCode(lookup.code())
+                            .topicId(new UUID(0, idNow))
+                            .build()))
+                    .build());
+
+            assertThat(flotilla("partition", "verify", "--all", "-b", kafka.bootstrap()))
+                    .isEqualTo(skipped ? 0 : 1);
+            assertThat(skipped ? err() : out()).contains(skipped ? "skipped orders-0" : "could not all be compared");
         }
     }
 
