@@ -169,6 +169,20 @@ class LogDirectoryTest {
     }
 
     @Test
+    void refusesAClusterIdThatEndsInZerosButNotOneWithoutANewline() throws IOException {
+        close(open(NODE_1));
+        Path file = ROOT.resolve(MetaProperties.FILE);
+        new MetaProperties("abcdef", 1, NODE_1.directoryId()).write(disk, ROOT);
+        String intact = SmallFiles.readText(disk, file);
+
+        SmallFiles.replace(disk, file, intact.replace("def\n", "\0\0\0\0"));
+        assertThatThrownBy(() -> MetaProperties.read(disk, ROOT)).hasMessageContaining("cluster.id is corrupt");
+
+        SmallFiles.replace(disk, file, intact.strip());
+        assertThat(MetaProperties.read(disk, ROOT).orElseThrow().clusterId()).isEqualTo("abcdef");
+    }
+
+    @Test
     void findsItsLogsAndNothingElse() throws IOException {
         LogDirectory directory = open(NODE_1);
         close(openLog(directory, TOPIC));

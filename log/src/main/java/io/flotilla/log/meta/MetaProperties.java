@@ -59,14 +59,23 @@ public record MetaProperties(String clusterId, int nodeId, UUID directoryId, int
                 throw new LogDirectoryException(file + ": version must be a number from 1, is " + version);
             }
             return Optional.of(new MetaProperties(
-                    values.get("cluster.id"),
+                    optionalId(values, "cluster.id"),
                     Integer.parseInt(PropertyLines.required(values, "node.id")),
                     Ids.parse(PropertyLines.required(values, "directory.id")),
                     Integer.parseInt(version),
-                    values.get("founding.id")));
+                    optionalId(values, "founding.id")));
         } catch (IllegalArgumentException e) {
             throw new LogDirectoryException(file + ": " + e.getMessage());
         }
+    }
+
+    /** A corrupt id would make the broker report that its own cluster has split. */
+    private static String optionalId(Map<String, String> values, String name) {
+        String id = values.get(name);
+        if (id != null && id.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(name + " is corrupt. Copy that line from another broker's " + FILE);
+        }
+        return id;
     }
 
     /** Writes the file durably. */
