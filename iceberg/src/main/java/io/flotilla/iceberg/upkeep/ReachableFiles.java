@@ -54,13 +54,13 @@ final class ReachableFiles {
     private static ReachableFiles of(Table table, UnaryOperator<String> identity) throws IOException {
         ReachableFiles files = new ReachableFiles(table, identity);
         for (Snapshot snapshot : table.snapshots()) {
-            files.add(snapshot, file -> {});
+            files.add(snapshot, file -> {}, manifest -> {});
         }
         return files;
     }
 
     /** Adds a snapshot's files, and passes on the locations of new ones. It has read a manifest, or their list, before it passes it on. */
-    void add(Snapshot snapshot, Consumer<String> newFiles) throws IOException {
+    void add(Snapshot snapshot, Consumer<String> newFiles, Consumer<String> newManifests) throws IOException {
         if (!addName(snapshot.manifestListLocation())) {
             return;
         }
@@ -69,10 +69,10 @@ final class ReachableFiles {
                 SnapshotParser.fromJson(SnapshotParser.toJson(snapshot)).allManifests(table.io())) {
             if (addName(manifest.path())) {
                 addContent(manifest, newFiles);
-                newFiles.accept(manifest.path());
+                newManifests.accept(manifest.path());
             }
         }
-        newFiles.accept(snapshot.manifestListLocation());
+        newManifests.accept(snapshot.manifestListLocation());
     }
 
     boolean contains(String location) {

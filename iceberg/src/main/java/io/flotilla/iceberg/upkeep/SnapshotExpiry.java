@@ -5,13 +5,16 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.iceberg.catalog.TableVersion;
+import io.flotilla.iceberg.rows.OwnFiles;
 import java.io.IOException;
+import java.util.function.Predicate;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.util.LocationUtil;
 
-/** Expires snapshots, and deletes the files under the table's location that only they named, whoever wrote them. */
+/** Expires snapshots, and deletes the files that only they named, except other writers' data outside the table's location. */
 final class SnapshotExpiry implements TableUpkeep.Task {
     private static final int MAX_BATCH = 2_000;
     private static final long MAX_WAIT_NANOS = HOURS.toNanos(1);
@@ -68,13 +71,13 @@ final class SnapshotExpiry implements TableUpkeep.Task {
     private void deleteFiles(TableMetadata before, Table after) throws IOException {
         String root = ReachableFiles.path(LocationUtil.stripTrailingSlash(after.location())) + "/";
         ReachableFiles reachable = ReachableFiles.byPath(after);
+        FileIO io = after.io();
+        OwnFiles own = OwnFiles.of(after);
+        // Another writer's file elsewhere may only be lent to the table, as by add_files.
+        Predicate<String> belongs =
+                file -> (ReachableFiles.path(file).startsWith(root) && !file.contains("/../")) || own.contains(io, file);
         for (Snapshot snapshot : before.snapshots()) {
-            reachable.add(snapshot, file -> {
-                // A file elsewhere was only lent to the table, as by add_files.
-                if (ReachableFiles.path(file).startsWith(root) && !file.contains("/../")) {
-                    table.delete(after.io(), file);
-                }
-            });
+            reachable.add(snapshot, file -> table.deleteIf(io, file, belongs), manifest -> table.delete(io, manifest));
         }
     }
 }

@@ -105,6 +105,31 @@ final class SnapshotExpiryTest {
         assertThat(lake.stored("data")).contains(namesake.location()).doesNotContain(tagged.location());
     }
 
+    @Test
+    void deletesItsOwnFilesInWritePathsOutsideTheTablesLocation() {
+        lake.export(1);
+        String elsewhere = lake.table().location() + "-elsewhere/";
+        lake.set("write.data.path", elsewhere + "data");
+        lake.set("write.metadata.path", elsewhere + "metadata");
+        lake.set("history.expire.max-snapshot-age-ms", "1");
+        DataFile erased = lake.write(100);
+        lake.table().newAppend().appendFile(erased).commit();
+        lake.export(1);
+        List<String> files = List.of(erased.location(), lake.table().currentSnapshot().manifestListLocation());
+        assertThat(files).allMatch(file -> file.startsWith(elsewhere) && lake.store.fileExists(file));
+
+        lake.table().newDelete().deleteFile(erased).commit();
+        lake.export(1);
+        // Too short for the sweep of orphan files.
+        for (int i = 0; i < 3; i++) {
+            lake.pass(Duration.ofHours(2));
+            lake.step();
+        }
+
+        assertThat(files).noneMatch(lake.store::fileExists);
+        assertThat(lake.offsets()).isEqualTo(range(0, 6));
+    }
+
     private DataFile foreign(String location) {
         return lake.move(lake.write(100), location);
     }
