@@ -42,8 +42,7 @@ class ConsoleEncodingTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        cluster = new ConsoleFixture(
-                dir, false, Map.of("schema.registry.listener", "127.0.0.1:" + FreePorts.one()));
+        cluster = new ConsoleFixture(dir, false, Map.of("schema.registry.listener", "127.0.0.1:" + FreePorts.one()));
         console = cluster.visitor(cluster.startConsole(Map.of()));
         Await.until("the registry answers", () -> console.get("/schemas").statusCode() == 200);
     }

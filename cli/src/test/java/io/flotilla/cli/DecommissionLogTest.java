@@ -67,7 +67,8 @@ class DecommissionLogTest extends CommandFixture {
 
     /** Returns the address of broker 1. */
     private String startBrokers() throws Exception {
-        List<String> addresses = List.of(FreePorts.address(), FreePorts.address(), FreePorts.address(), FreePorts.address());
+        List<String> addresses =
+                List.of(FreePorts.address(), FreePorts.address(), FreePorts.address(), FreePorts.address());
         for (int id = 1; id <= addresses.size(); id++) {
             BrokerConfig config = BrokerConfig.of(Map.of(
                     "node.id", Integer.toString(id),

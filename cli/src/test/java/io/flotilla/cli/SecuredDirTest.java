@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SecuredDirTest extends CommandFixture {
     @Test
     void commandsActAsTheSuperUser(@TempDir Path dir) throws Exception {
-        Map<String, String> settings = Map.of("metrics.listener", "127.0.0.1:" + FreePorts.one(), "console.listener", "");
+        Map<String, String> settings =
+                Map.of("metrics.listener", "127.0.0.1:" + FreePorts.one(), "console.listener", "");
         new ClusterPlan(dir, 1, FreePorts.one(), true, settings).create();
         Broker broker = Broker.start(BrokerConfig.load(dir.resolve("broker-1/server.properties"), Map.of()));
         try {

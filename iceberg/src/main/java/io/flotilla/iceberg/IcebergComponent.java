@@ -58,7 +58,8 @@ final class IcebergComponent implements Component {
         this.core = core;
         this.loop = core.scheduler().loop(0);
         long maxMetadataBytes = core.memory().pool(Pool.ICEBERG).maxBytes() / HEAP_BYTES_PER_JSON_BYTE;
-        this.catalog = new CatalogClient(IcebergProperties.catalog(core.config().explicit()), maxMetadataBytes, core.clock());
+        this.catalog =
+                new CatalogClient(IcebergProperties.catalog(core.config().explicit()), maxMetadataBytes, core.clock());
         this.threads = core.config().get(IcebergProperties.THREADS);
         this.exportPool = core.scheduler().pool("iceberg-export", threads);
         Committer.Context commits = new Committer.Context(

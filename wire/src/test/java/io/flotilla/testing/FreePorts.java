@@ -53,7 +53,9 @@ public final class FreePorts {
 
     /** The first of {@code count} consecutive free ports. The ports at each of the {@code offsets} from them are free too. */
     public static int findRun(int count, int... offsets) {
-        int[] shifts = IntStream.concat(IntStream.of(0), IntStream.of(offsets)).sorted().toArray();
+        int[] shifts = IntStream.concat(IntStream.of(0), IntStream.of(offsets))
+                .sorted()
+                .toArray();
         int lowest = FIRST - shifts[0];
         int choices = COUNT - count - (shifts[shifts.length - 1] - shifts[0]) + 1;
         for (int i = 0; i < choices; i += count) {

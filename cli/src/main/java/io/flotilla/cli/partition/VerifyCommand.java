@@ -79,7 +79,9 @@ final class VerifyCommand implements Callable<Integer> {
             try (ReplicaComparison comparison = new ReplicaComparison(client, reports.brokers())) {
                 for (String wanted : all ? known.keySet() : names()) {
                     Result result = compare(comparison, known.get(wanted));
-                    if (all && !result.same() && wasDeleted(client, known.get(wanted).get(0))) {
+                    if (all
+                            && !result.same()
+                            && wasDeleted(client, known.get(wanted).get(0))) {
                         spec.commandLine().getErr().println("warning: skipped " + wanted + ", whose topic was deleted");
                         continue;
                     }

@@ -35,7 +35,8 @@ class LocalClusterTest {
 
     @BeforeEach
     void writeScript() throws IOException {
-        basePort = FreePorts.findRun(2, LocalCluster.METRICS_OFFSET, LocalCluster.CONSOLE_OFFSET, -LocalCluster.REGISTRY_OFFSET);
+        basePort = FreePorts.findRun(
+                2, LocalCluster.METRICS_OFFSET, LocalCluster.CONSOLE_OFFSET, -LocalCluster.REGISTRY_OFFSET);
         script = dir.resolve("flotilla");
         Files.writeString(
                 script,

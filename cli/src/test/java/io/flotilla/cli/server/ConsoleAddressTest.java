@@ -61,7 +61,8 @@ class ConsoleAddressTest extends CommandFixture {
             properties.put("metrics.listener", "127.0.0.1:0");
             properties.put("console.listener", "127.0.0.1:0");
             properties.put("controller.quorum.voters", "1@" + inner.get(0) + ",2@" + inner.get(1));
-            properties.put("listeners", "PLAINTEXT://" + inner.get(id - 1) + ",SASL_PLAINTEXT://" + FreePorts.address());
+            properties.put(
+                    "listeners", "PLAINTEXT://" + inner.get(id - 1) + ",SASL_PLAINTEXT://" + FreePorts.address());
             properties.put("inter.broker.secret", "known-to-the-brokers-only");
             properties.put("sasl.enabled.mechanisms", "PLAIN");
             properties.put(

@@ -74,8 +74,8 @@ final class SnapshotExpiry implements TableUpkeep.Task {
         FileIO io = after.io();
         OwnFiles own = OwnFiles.of(after);
         // Another writer's file elsewhere may only be lent to the table, as by add_files.
-        Predicate<String> belongs =
-                file -> (ReachableFiles.path(file).startsWith(root) && !file.contains("/../")) || own.contains(io, file);
+        Predicate<String> belongs = file ->
+                (ReachableFiles.path(file).startsWith(root) && !file.contains("/../")) || own.contains(io, file);
         for (Snapshot snapshot : before.snapshots()) {
             reachable.add(snapshot, file -> table.deleteIf(io, file, belongs), manifest -> table.delete(io, manifest));
         }

@@ -80,7 +80,8 @@ final class TableFormatTest {
     private Map<String, byte[]> write() throws IOException {
         Target target = new Target(TOPIC, "orders", NAME, IcebergTopic.of(Map.of("iceberg.partitioning", "month")));
         try (CatalogServer server = new CatalogServer();
-                CatalogClient client = new CatalogClient(server.clientProperties(), Long.MAX_VALUE, new SystemClock())) {
+                CatalogClient client =
+                        new CatalogClient(server.clientProperties(), Long.MAX_VALUE, new SystemClock())) {
             client.open(target, Progress.initial(TOPIC, 2));
             DataFile data;
             try (TableWriter writer = new TableWriter(client.load(NAME), table.decoding(table), TestTable.MEMORY)) {

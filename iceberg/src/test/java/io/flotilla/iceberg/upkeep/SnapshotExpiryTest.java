@@ -115,7 +115,8 @@ final class SnapshotExpiryTest {
         DataFile erased = lake.write(100);
         lake.table().newAppend().appendFile(erased).commit();
         lake.export(1);
-        List<String> files = List.of(erased.location(), lake.table().currentSnapshot().manifestListLocation());
+        List<String> files =
+                List.of(erased.location(), lake.table().currentSnapshot().manifestListLocation());
         assertThat(files).allMatch(file -> file.startsWith(elsewhere) && lake.store.fileExists(file));
 
         lake.table().newDelete().deleteFile(erased).commit();
