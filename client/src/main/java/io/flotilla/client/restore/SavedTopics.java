@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -109,7 +110,11 @@ public record SavedTopics(
                                             + "\nif the topic exists, or its backup was switched off, add --as NAME --with-deleted"));
         }
         if (matching.stream().map(Topic::clusterId).distinct().count() > 1) {
-            throw several(what, matching.stream().map(Source::of).distinct().toList());
+            // A deleted topic counts too: it may have the newest records.
+            Map<Source, List<Topic>> bySource = matching.stream()
+                    .collect(Collectors.groupingBy(Source::of, LinkedHashMap::new, Collectors.toList()));
+            throw several(
+                    what, rank(List.copyOf(bySource.keySet()), source -> bySource.getOrDefault(source, List.of())));
         }
         // A predecessor with this cluster's id must not hide what this cluster deleted.
         List<Topic> candidates = preferring(matching, topic -> topic.own() || !isDeleted(topic));
@@ -125,7 +130,7 @@ public record SavedTopics(
             return newestByName(candidates);
         }
         Map<String, Topic> best = new TreeMap<>();
-        for (BackupSummary backup : rank(sharingId)) {
+        for (BackupSummary backup : rank(sharingId, this::topicsOf)) {
             topicsOf(backup.source()).stream()
                     .filter(candidates::contains)
                     .forEach(topic -> best.putIfAbsent(topic.name(), topic));
@@ -139,13 +144,13 @@ public record SavedTopics(
     }
 
     /** A restore writes the schemas again, so their times say nothing. */
-    private List<BackupSummary> rank(List<Source> sources) {
+    private List<BackupSummary> rank(List<Source> sources, Function<Source, List<Topic>> compared) {
         return sources.stream()
                 .sorted(Comparator.comparingLong(this::savedMs).reversed())
                 .map(source -> BackupSummary.read(
                         this,
                         source,
-                        topicsOf(source).stream()
+                        compared.apply(source).stream()
                                 .filter(topic -> !isSchemas(topic))
                                 .toList()))
                 .sorted(BackupSummary.BEST_FIRST)
@@ -158,7 +163,7 @@ public record SavedTopics(
                 sources().stream().filter(source -> source.matches(from)).toList(),
                 source -> !topicsOf(source).isEmpty() || stateOf(source).anyMatch(cluster -> cluster.topics() > 0));
         if (found.size() != 1) {
-            throw found.isEmpty() ? nothing("backup", from) : several("a backup", found);
+            throw found.isEmpty() ? nothing("backup", from) : several("a backup", rank(found, this::topicsOf));
         }
         return found.get(0);
     }
@@ -216,19 +221,23 @@ public record SavedTopics(
                 "the object store has no " + what + " of " + (from == null ? "another cluster" : "cluster " + from)
                         + (all.isEmpty()
                                 ? "; is remote.storage.url or remote.storage.restore.url the old cluster's?"
-                                : "; it has:" + lines(all)));
+                                : "; it has:" + lines(rank(all, this::topicsOf))));
     }
 
-    private ClientException several(String what, List<Source> sources) {
+    private ClientException several(String what, List<BackupSummary> ranked) {
         return ClientException.fatal(
-                "several clusters have saved " + what + "; choose one with --from:" + lines(sources));
+                "several clusters have saved " + what + "; choose one with --from:" + lines(ranked));
     }
 
-    /** A line for each cluster, the best first. */
-    private String lines(List<Source> sources) {
-        boolean sharesIds = sources.stream().map(Source::clusterId).distinct().count() < sources.size();
+    /** A line for each cluster. */
+    private String lines(List<BackupSummary> ranked) {
+        boolean sharesIds = ranked.stream()
+                        .map(backup -> backup.source().clusterId())
+                        .distinct()
+                        .count()
+                < ranked.size();
         StringBuilder lines = new StringBuilder();
-        for (BackupSummary backup : rank(sources)) {
+        for (BackupSummary backup : ranked) {
             Source source = backup.source();
             String id = sharesIds
                     ? Uuids.text(source.backupId()) + " (cluster " + source.clusterId() + ")"

@@ -163,6 +163,26 @@ final class SafeRestoreTest {
 
     @Test
     @Tag("ci")
+    void aTopicThatWasDeletedAfterARestoreComesBeforeItsOlderCopy() throws Exception {
+        Cli lost = clusters.start(1, Map.of());
+        String lostId = Backup.clusterId(new Clients(lost.bootstrap()));
+        fill(lost, "orders", "");
+        clusters.saveAndDestroy(lost);
+        Cli fresh = clusters.start(1, Map.of());
+        String id = Backup.clusterId(new Clients(fresh.bootstrap()));
+        fresh.out("cluster restore --yes");
+        fresh.out("produce orders");
+        Backup.await(fresh);
+        fresh.out("topic delete orders");
+
+        assertThat(fresh.failure("topic restore orders"))
+                .containsSubsequence(id + "  newest record 2", "orders (deleted)", lostId + "  newest record 2");
+        fresh.out("topic restore orders --from=" + id);
+        assertThat(count(fresh, "orders")).isEqualTo(6);
+    }
+
+    @Test
+    @Tag("ci")
     void routineExpirySkippedWorkAndBorrowedObjectsOnlyWarn() throws Exception {
         Cli lost = clusters.start(1, Map.of());
         fill(lost, "connect-offsets", "");
