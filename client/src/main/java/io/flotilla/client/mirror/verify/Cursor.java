@@ -52,7 +52,7 @@ final class Cursor {
             nextOffset = read.nextOffset();
             return;
         }
-        long start = side.bounds().start();
+        long start = side.readableStart();
         if (start <= nextOffset) {
             throw ClientException.fatal("a log was truncated below offset " + nextOffset + " during the comparison");
         }

@@ -44,6 +44,12 @@ final class LeaderDigests {
                         answer.highWatermark());
             }
 
+            /** The leader reads neither side below the mirror's log start. */
+            @Override
+            public long readableStart() {
+                return Math.max(bounds().start(), describe().startOffset());
+            }
+
             @Override
             public @Nullable Page read(long offset) {
                 return page(source, offset);

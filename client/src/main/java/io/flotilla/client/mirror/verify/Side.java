@@ -24,6 +24,11 @@ interface Side {
 
     Bounds bounds();
 
+    /** Where {@link #read} starts now; at least the log's start. */
+    default long readableStart() {
+        return bounds().start();
+    }
+
     /**
      * Reads from an offset below the readable end.
      *
