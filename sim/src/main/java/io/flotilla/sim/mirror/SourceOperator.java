@@ -2,6 +2,7 @@ package io.flotilla.sim.mirror;
 
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimNetwork;
@@ -129,7 +130,9 @@ public final class SourceOperator {
         ForceReplicaRequest request = new ForceReplicaRequest(
                 id.topicId(), id.partition(), replica.term(), replica.log().lastIndex());
         client.call(survivor.id(), request, ForceReplicaResponse.class, 3 * TIMEOUT_MS, response -> {
-            if (response != null && response.errorCode() == ErrorCode.NONE.code()) {
+            // A broken connection can lose the answer to a recovery that worked.
+            boolean recovered = RecoveryTerms.isRecoveryBetween(request.term(), replica.term());
+            if (response == null ? recovered : response.errorCode() == ErrorCode.NONE.code()) {
                 then.run();
             } else {
                 client.after(RETRY_MS, () -> force(id, survivor, then));
