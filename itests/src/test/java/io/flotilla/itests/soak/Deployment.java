@@ -104,8 +104,10 @@ final class Deployment {
         store.createWarehouse();
         primary = ProcessCluster.stopped(withSlowDiskAndClock(SeaweedFs.withCredentials(sites())), VOTERS, directory);
         standby = ProcessCluster.stopped(List.of(standbySite), 1, directory.resolve("standby"));
-        primary.allowForStart(Load.PATIENCE);
-        standby.allowForStart(Load.PATIENCE);
+        for (ProcessCluster cluster : List.of(primary, standby)) {
+            cluster.allowForStart(Load.PATIENCE);
+            cluster.setJvmOptions("-XX:NativeMemoryTracking=summary");
+        }
         admin = login("admin", primary);
         app = login("app", primary);
         mirror = login("mirror", primary);

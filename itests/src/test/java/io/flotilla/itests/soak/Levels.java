@@ -20,9 +20,10 @@ final class Levels {
     static final String FILE = "levels.csv";
 
     private static final String HISTOGRAMS = "histograms";
+    private static final String NATIVE_MEMORY = "native-memory";
 
-    /** The largest classes of a histogram, which is enough to name a leak. */
-    private static final int HISTOGRAM_LINES = 200;
+    /** Keeps the largest classes of a histogram, which is enough to name a leak. */
+    private static final int REPORT_LINES = 200;
 
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
@@ -83,18 +84,12 @@ final class Levels {
     }
 
     private void sampleProcess(String holder, ProcessCluster cluster, int id) throws IOException {
-        Path process = Path.of("/proc", Long.toString(cluster.pid(id)));
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        long pid = cluster.pid(id);
+        Path process = Path.of("/proc", Long.toString(pid));
         // The histogram follows a full collection, and counts only live objects.
-        String histogram = Command.of(jcmd, Long.toString(cluster.pid(id)), "GC.class_histogram")
-                .run()
-                .orFail()
-                .output();
-        Files.write(
-                Files.createDirectories(deployment.directory().resolve(HISTOGRAMS))
-                        .resolve(holder.replace(' ', '-') + "."
-                                + journal.elapsed().toSeconds() + ".txt"),
-                histogram.lines().limit(HISTOGRAM_LINES).toList());
+        String histogram = jcmd(pid, "GC.class_histogram");
+        saveReport(HISTOGRAMS, holder, histogram);
+        saveReport(NATIVE_MEMORY, holder, jcmd(pid, "VM.native_memory"));
         String status = Files.readString(process.resolve("status"));
         add(holder, Gauge.HEAP_MIB, number(histogram, "Total +\\d+ +") / MIB);
         add(holder, Gauge.DIRECT_MIB, cluster.metric(id, "jvm_pooled_direct_bytes") / MIB);
@@ -105,6 +100,18 @@ final class Levels {
                 .lines()
                 .filter(line -> !line.startsWith("#") && !line.startsWith(ERROR_SERIES))
                 .count());
+    }
+
+    private static String jcmd(long pid, String command) {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        return Command.of(jcmd, Long.toString(pid), command).run().orFail().output();
+    }
+
+    private void saveReport(String kind, String holder, String report) throws IOException {
+        String name = holder.replace(' ', '-') + "." + journal.elapsed().toSeconds() + ".txt";
+        Files.write(
+                Files.createDirectories(deployment.directory().resolve(kind)).resolve(name),
+                report.lines().limit(REPORT_LINES).toList());
     }
 
     private void sampleDisks(String holder, ProcessCluster cluster) throws IOException {
