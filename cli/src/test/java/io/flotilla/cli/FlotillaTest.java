@@ -68,6 +68,8 @@ class FlotillaTest extends CommandFixture {
             partition                                | Say what to do: explain, move, recover or verify.
             partition recover                        | Name the partitions, or say --all.
             partition recover --all orders-0         | Name the partitions, or say --all.
+            partition recover orders                 | 'orders' is not a partition; write TOPIC-N
+            partition verify orders-0 orders         | 'orders' is not a partition; write TOPIC-N
             partition recover --all --yes            | --yes needs --unsafe
             partition explain                        | Missing required parameter: 'TOPIC-N'
             partition explain orders                 | 'orders' is not a partition; write TOPIC-N, such as orders-0

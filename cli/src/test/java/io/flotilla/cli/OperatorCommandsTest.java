@@ -126,6 +126,8 @@ class OperatorCommandsTest extends CommandFixture {
 
         prints(0, "cluster config set log.cleanup.paused=true", "for all brokers");
         awaitHealth(3, "Retention and compaction are paused");
+        prints(0, "cluster config unset log.cleanup.pause", "did you mean log.cleanup.paused?");
+        assertThat(out()).doesNotContain("Unset");
     }
 
     @Test

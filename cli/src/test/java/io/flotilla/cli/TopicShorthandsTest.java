@@ -80,7 +80,9 @@ class TopicShorthandsTest {
 
         output("topic alter aged -c retention.ms=30d -c retention.bytes=1GiB");
         assertThat(err()).isEmpty();
-        output("topic alter aged --delete-config retention.ms");
+        assertThat(output("topic alter aged --delete-config retention.mss")).doesNotContain("Reset");
+        assertThat(err()).contains("there is no setting retention.mss; did you mean retention.ms?");
+        assertThat(output("topic alter aged --delete-config retention.ms")).contains("Reset retention.ms");
         assertThat(err()).contains("deletes about 2 of 4 records");
         output("topic alter aged -c retention.ms=1d -c cleanup.policy=compact");
         assertThat(err()).contains("Compaction deletes").doesNotContain("Retention");

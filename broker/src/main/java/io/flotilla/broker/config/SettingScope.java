@@ -2,11 +2,13 @@ package io.flotilla.broker.config;
 
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.TopicProperties;
+import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.config.read.Property;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a setting is changed on while brokers run. Brokers store some of Kafka's settings without acting on them, so that Kafka's tools
@@ -24,6 +26,15 @@ public enum SettingScope {
             case BROKER -> Optional.ofNullable(BrokerSettings.find(name));
             case TOPIC -> Optional.ofNullable(TopicProperties.find(name)).map(known -> known.property());
             case GROUP -> Optional.ofNullable(GroupKeys.find(name)).map(known -> known.property());
+        };
+    }
+
+    /** Returns the setting that a mistyped name probably means, or null. */
+    public @Nullable String nearest(String name) {
+        return switch (this) {
+            case BROKER -> BrokerSettings.nearest(name);
+            case TOPIC -> NearestName.of(name, TopicProperties.all().keySet());
+            case GROUP -> NearestName.of(name, GroupKeys.all().keySet());
         };
     }
 

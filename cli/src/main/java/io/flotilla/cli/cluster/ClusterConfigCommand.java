@@ -188,7 +188,10 @@ final class ClusterConfigCommand implements Runnable {
         try (KafkaClient client = parent.connect(cluster)) {
             alter(client, cluster, broker, new Configs.Change(Map.of(), names), yes);
         }
-        out().println("Unset " + String.join(", ", names) + " for " + scope(broker));
+        List<String> known = Usage.of(spec, "unset").warnOfUnknown(SettingScope.BROKER, names);
+        if (!known.isEmpty()) {
+            out().println("Unset " + String.join(", ", known) + " for " + scope(broker));
+        }
     }
 
     private static String scope(@Nullable Integer broker) {

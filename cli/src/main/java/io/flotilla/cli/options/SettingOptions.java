@@ -48,6 +48,6 @@ public final class SettingOptions {
                 out.println("Set " + name + "=" + value);
             }
         });
-        reset.forEach(name -> out.println("Reset " + name + " to its default"));
+        new Usage(spec).warnOfUnknown(scope, reset).forEach(name -> out.println("Reset " + name + " to its default"));
     }
 }

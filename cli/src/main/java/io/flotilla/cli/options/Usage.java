@@ -4,13 +4,16 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.flotilla.broker.config.SettingScope;
 import io.flotilla.client.SettingUnits;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 
 /** Checks of a command's arguments. One that fails ends the command with exit code 2. */
 @NullMarked
@@ -46,6 +49,21 @@ public record Usage(CommandSpec command) {
         scope.warnings(names).forEach(warning -> command.commandLine().getErr().println("warning: " + warning));
     }
 
+    /** Warns of each name that is no setting, and returns the others. Brokers refuse to set such a name, but accept its reset. */
+    public List<String> warnOfUnknown(SettingScope scope, Collection<String> names) {
+        List<String> known = new ArrayList<>();
+        for (String name : names) {
+            if (scope.find(name).isPresent()) {
+                known.add(name);
+            } else {
+                String nearest = scope.nearest(name);
+                String hint = nearest == null ? "" : "; did you mean " + nearest + "?";
+                command.commandLine().getErr().println("warning: there is no setting " + name + hint);
+            }
+        }
+        return known;
+    }
+
     /** Compiles an argument that must be a regular expression. */
     public Pattern pattern(String text) {
         try {
@@ -53,6 +71,15 @@ public record Usage(CommandSpec command) {
         } catch (PatternSyntaxException e) {
             throw new ParameterException(
                     command.commandLine(), "'" + text + "' is not a valid regular expression: " + e.getDescription());
+        }
+    }
+
+    /** Parses a list of {@code TOPIC-N}. picocli would report a malformed one only as an unmatched argument. */
+    public List<PartitionName> partitions(List<String> arguments) {
+        try {
+            return arguments.stream().map(PartitionName::of).toList();
+        } catch (TypeConversionException e) {
+            throw new ParameterException(command.commandLine(), e.getMessage());
         }
     }
 

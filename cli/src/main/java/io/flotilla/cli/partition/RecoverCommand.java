@@ -3,6 +3,7 @@ package io.flotilla.cli.partition;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.PartitionName;
+import io.flotilla.cli.options.Usage;
 import io.flotilla.client.admin.ReplicaReports;
 import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.client.connection.KafkaClient;
@@ -49,7 +50,7 @@ final class RecoverCommand implements Runnable {
             arity = "0..*",
             paramLabel = "TOPIC-N",
             description = "The partitions; __cluster_metadata-0 is the cluster's metadata.")
-    private List<PartitionName> partitions = new ArrayList<>();
+    private List<String> partitions = new ArrayList<>();
 
     @Option(names = "--all", description = "All partitions that have lost their majority.")
     private boolean all;
@@ -68,11 +69,12 @@ final class RecoverCommand implements Runnable {
         if (all != partitions.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "Name the partitions, or say --all.");
         }
+        List<PartitionName> named = new Usage(spec).partitions(partitions);
         try (KafkaClient client = cluster.connect()) {
             ReplicaReports reports = new ReplicaReports(client);
             ReplicaReports.Survey survey = reports.surveyAll();
             survey.split().ifPresent(split -> RecoveryFormat.printSplit(split, out()));
-            List<Recovery> needed = wanted(Recovery.needed(survey.reports()));
+            List<Recovery> needed = all ? Recovery.needed(survey.reports()) : select(named, survey.reports());
             if (needed.isEmpty() && survey.split().isPresent()) {
                 throw new CommandException(
                         "this side of the split has its majorities; ask a broker of the other cluster with --bootstrap");
@@ -103,19 +105,17 @@ final class RecoverCommand implements Runnable {
         return spec.commandLine().getOut();
     }
 
-    private List<Recovery> wanted(List<Recovery> needed) {
-        if (all) {
-            return needed;
-        }
+    private static List<Recovery> select(List<PartitionName> named, SortedMap<Integer, Report> reports) {
         List<String> names = new ArrayList<>(
-                partitions.stream().map(PartitionName::toString).distinct().toList());
-        List<Recovery> wanted = needed.stream()
+                named.stream().map(PartitionName::toString).distinct().toList());
+        List<Recovery> wanted = Recovery.needed(reports).stream()
                 .filter(recovery -> names.remove(recovery.name()))
                 .toList();
         if (!names.isEmpty()) {
-            throw new CommandException("%s: there is a leader, or a majority that can elect one, or no replica is left;"
-                            .formatted(String.join(", ", names))
-                    + " `flotilla partition explain` tells which");
+            throw new CommandException(
+                    "%s: there is a leader, or a majority that can elect one, or no running broker knows the name;"
+                                    .formatted(String.join(", ", names))
+                            + " check the spelling, and ask `flotilla partition explain`");
         }
         return wanted;
     }

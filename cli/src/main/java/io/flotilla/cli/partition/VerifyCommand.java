@@ -3,7 +3,7 @@ package io.flotilla.cli.partition;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.CommandException;
-import io.flotilla.cli.options.PartitionName;
+import io.flotilla.cli.options.Usage;
 import io.flotilla.cli.output.Json;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.admin.ReplicaComparison;
@@ -15,6 +15,7 @@ import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.MetadataResponse;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -54,7 +56,7 @@ final class VerifyCommand implements Callable<Integer> {
             arity = "0..*",
             paramLabel = "TOPIC-N",
             description = "The partitions; __cluster_metadata-0 is the cluster's metadata.")
-    private List<PartitionName> partitions = new ArrayList<>();
+    private List<String> partitions = new ArrayList<>();
 
     @Option(names = "--all", description = "All partitions.")
     private boolean all;
@@ -67,23 +69,31 @@ final class VerifyCommand implements Callable<Integer> {
         if (all != partitions.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "Name the partitions, or say --all.");
         }
+        TreeSet<String> names = new TreeSet<>();
+        new Usage(spec).partitions(partitions).forEach(partition -> names.add(partition.toString()));
         List<Result> results = new ArrayList<>();
         try (KafkaClient client = cluster.connect()) {
             ReplicaReports reports = new ReplicaReports(client);
             SortedMap<String, List<DescribeReplicasResponse.Replica>> known = byPartition(reports.askAll());
-            for (String wanted : all ? known.keySet() : names()) {
+            for (String wanted : all ? known.keySet() : names) {
                 if (!known.containsKey(wanted)) {
                     throw new CommandException("no broker that answers has a replica of " + wanted);
                 }
             }
             try (ReplicaComparison comparison = new ReplicaComparison(client, reports.brokers())) {
-                for (String wanted : all ? known.keySet() : names()) {
-                    Result result = compare(comparison, known.get(wanted));
-                    if (all
-                            && !result.same()
-                            && wasDeleted(client, known.get(wanted).get(0))) {
+                for (String wanted : all ? known.keySet() : names) {
+                    List<DescribeReplicasResponse.Replica> seen = known.get(wanted);
+                    DescribeReplicasResponse.Replica replica = seen.get(0);
+                    Result result = compare(comparison, seen);
+                    // The reports are from the start of the command, which can run for hours.
+                    Optional<MetadataResponse.Topic> now = result.same() ? Optional.empty() : lookUp(client, replica);
+                    if (all && now.isPresent() && wasDeleted(now.get(), replica)) {
                         spec.commandLine().getErr().println("warning: skipped " + wanted + ", whose topic was deleted");
                         continue;
+                    }
+                    if (now.isPresent() && missesOnlyMovedReplicas(result, now.get(), replica.partition())) {
+                        SortedMap<Integer, Report> latest = reports.ask(replica.topic(), replica.partition());
+                        result = compare(comparison, byPartition(latest).getOrDefault(wanted, seen));
                     }
                     results.add(result);
                     if (!json) {
@@ -96,12 +106,6 @@ final class VerifyCommand implements Callable<Integer> {
             out().println(Json.of(results.stream().map(VerifyCommand::json).toList()));
         }
         return results.stream().allMatch(Result::same) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
-    }
-
-    private TreeSet<String> names() {
-        TreeSet<String> names = new TreeSet<>();
-        partitions.forEach(partition -> names.add(partition.toString()));
-        return names;
     }
 
     private static SortedMap<String, List<DescribeReplicasResponse.Replica>> byPartition(
@@ -136,19 +140,35 @@ final class VerifyCommand implements Callable<Integer> {
         return comparison.compare(best, members);
     }
 
-    /** Whether the metadata has dropped the replica's topic, or given its name to another. False if no broker can tell. */
-    private static boolean wasDeleted(KafkaClient client, DescribeReplicasResponse.Replica replica) {
+    /** Returns the current metadata of the replica's topic, or nothing if no broker can tell. */
+    private static Optional<MetadataResponse.Topic> lookUp(
+            KafkaClient client, DescribeReplicasResponse.Replica replica) {
         if (replica.topic().equals(TopicNames.CLUSTER_METADATA)) {
-            return false;
+            return Optional.empty();
         }
         try {
             return client.metadata(List.of(replica.topic()), false).topics().stream()
-                    .anyMatch(topic -> topic.errorCode() == ErrorCode.NONE.code()
-                            ? !topic.topicId().equals(replica.topicId())
-                            : topic.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+                    .findFirst();
         } catch (ClientException e) {
-            return false;
+            return Optional.empty();
         }
+    }
+
+    /** Whether the metadata has dropped the replica's topic, or given its name to another. */
+    private static boolean wasDeleted(MetadataResponse.Topic now, DescribeReplicasResponse.Replica replica) {
+        return now.errorCode() == ErrorCode.NONE.code()
+                ? !now.topicId().equals(replica.topicId())
+                : now.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code();
+    }
+
+    /** Whether the comparison failed only on brokers that the partition has left. */
+    private static boolean missesOnlyMovedReplicas(Result result, MetadataResponse.Topic now, int index) {
+        return now.partitions().stream()
+                .filter(partition -> partition.partitionIndex() == index)
+                .anyMatch(partition -> result.findings().stream()
+                        .filter(finding -> finding.kind() != Kind.NOT_COMPARED)
+                        .allMatch(finding -> finding.kind() == Kind.UNREACHABLE
+                                && !partition.replicaNodes().contains(finding.broker())));
     }
 
     private void print(Result result) {

@@ -20,9 +20,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code flotilla partition}: what it makes of the answers of several brokers. */
 class PartitionCommandTest extends CommandFixture {
@@ -89,24 +91,71 @@ class PartitionCommandTest extends CommandFixture {
             kafka.on(ApiKey.RANGE_CHECKSUM, RangeChecksumRequest.class, request -> RangeChecksumResponse.builder()
                     .errorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code())
                     .build());
-            HostPort address = HostPort.parse(kafka.bootstrap());
-            kafka.on(ApiKey.METADATA, MetadataRequest.class, request -> MetadataResponse.builder()
-                    .brokers(List.of(MetadataResponse.Broker.builder()
-                            .nodeId(1)
-                            .host(address.host())
-                            .port(address.port())
-                            .build()))
-                    .topics(List.of(MetadataResponse.Topic.builder()
+            answerMetadata(
+                    kafka,
+                    MetadataResponse.Topic.builder()
                             .name(topic)
                             .errorCode(lookup.code())
                             .topicId(new UUID(0, idNow))
-                            .build()))
-                    .build());
+                            .build());
 
             assertThat(flotilla("partition", "verify", "--all", "-b", kafka.bootstrap()))
                     .isEqualTo(skipped ? 0 : 1);
             assertThat(skipped ? err() : out()).contains(skipped ? "skipped orders-0" : "could not all be compared");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void verifyingExcusesOnlyAReplicaThatMovedMeanwhile(boolean moved) throws IOException {
+        try (FakeKafka kafka = new FakeKafka()) {
+            answerCluster(kafka, kafka.bootstrap(), "127.0.0.1:1");
+            UUID id = new UUID(0, 7);
+            List<Integer> before = List.of(1, 2);
+            List<Integer> after = moved ? List.of(1) : before;
+            AtomicReference<List<Integer>> members = new AtomicReference<>(before);
+            kafka.on(
+                    ApiKey.DESCRIBE_REPLICAS,
+                    DescribeReplicasRequest.class,
+                    request -> ReportedReplicas.answer(
+                            1,
+                            ReportedReplicas.leading(1, 3, 0)
+                                    .topicId(id)
+                                    .voters(members.get())
+                                    .assigned(members.get())));
+            kafka.on(ApiKey.RANGE_CHECKSUM, RangeChecksumRequest.class, request -> {
+                members.set(after);
+                return RangeChecksumResponse.builder()
+                        .firstIndex(request.firstIndex())
+                        .lastIndex(1)
+                        .build();
+            });
+            answerMetadata(
+                    kafka,
+                    MetadataResponse.Topic.builder()
+                            .name("orders")
+                            .topicId(id)
+                            .partitions(List.of(MetadataResponse.Partition.builder()
+                                    .replicaNodes(after)
+                                    .build()))
+                            .build());
+
+            assertThat(flotilla("partition", "verify", "--all", "-b", kafka.bootstrap()))
+                    .isEqualTo(moved ? 0 : 1);
+            assertThat(out()).contains(moved ? "brokers [1] are the same" : "brokers [1, 2] could not all be compared");
+        }
+    }
+
+    private static void answerMetadata(FakeKafka kafka, MetadataResponse.Topic topic) {
+        HostPort address = HostPort.parse(kafka.bootstrap());
+        kafka.on(ApiKey.METADATA, MetadataRequest.class, request -> MetadataResponse.builder()
+                .brokers(List.of(MetadataResponse.Broker.builder()
+                        .nodeId(1)
+                        .host(address.host())
+                        .port(address.port())
+                        .build()))
+                .topics(List.of(topic))
+                .build());
     }
 
     /** Retention leaves a log that ends where it begins, and that is not at offset 0. */

@@ -1,13 +1,13 @@
 package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.BrokerSettings;
+import io.flotilla.broker.config.SettingScope;
 import io.flotilla.broker.config.properties.GroupKey;
 import io.flotilla.broker.config.properties.GroupKeys;
 import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigLayers;
-import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.TopicNames;
@@ -120,10 +120,7 @@ public final class ConfigRules {
     private GroupKey<?> groupKey(String name) {
         GroupKey<?> key = GroupKeys.find(name);
         if (key == null) {
-            throw unknown.refusal(
-                    "group",
-                    name,
-                    typed -> NearestName.of(typed, GroupKeys.all().keySet()));
+            throw unknown.refusal("group", name, SettingScope.GROUP::nearest);
         }
         return key;
     }
@@ -131,10 +128,7 @@ public final class ConfigRules {
     public TopicProperty<?> topicProperty(String name) {
         TopicProperty<?> property = TopicProperties.find(name);
         if (property == null) {
-            throw unknown.refusal(
-                    "topic",
-                    name,
-                    typed -> NearestName.of(typed, TopicProperties.all().keySet()));
+            throw unknown.refusal("topic", name, SettingScope.TOPIC::nearest);
         }
         return property;
     }
