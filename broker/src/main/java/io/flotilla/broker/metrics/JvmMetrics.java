@@ -43,6 +43,11 @@ final class JvmMetrics {
                 "jvm_pooled_direct_bytes",
                 "Memory outside the heap held by the network's buffer pool",
                 () -> PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory());
+        gauge(
+                registry,
+                "jvm_pooled_heap_bytes",
+                "Heap held by the network's buffer pool",
+                () -> PooledByteBufAllocator.DEFAULT.metric().usedHeapMemory());
         gauge(registry, "jvm_threads", "Threads", () -> ManagementFactory.getThreadMXBean()
                 .getThreadCount());
         collections(registry);

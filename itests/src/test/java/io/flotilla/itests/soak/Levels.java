@@ -36,9 +36,11 @@ final class Levels {
     private static final String ERROR_SERIES = "flotilla_response_errors_total{";
 
     private enum Gauge {
-        /** The logs' caches of recent batches alone swing by over 1 MiB, as pauses in the load empty them. */
+        /** Without the buffer pool. The logs' caches of recent batches alone swing by over 1 MiB, as pauses in the load empty them. */
         HEAP_MIB(2),
+        POOLED_HEAP_MIB(8),
         DIRECT_MIB(8),
+        /** Without direct buffers, and without compiled code, which grows whenever a fault takes a new path. */
         RESIDENT_MIB(16),
         THREADS(6),
         OPEN_FILES(16),
@@ -89,11 +91,16 @@ final class Levels {
         // The histogram follows a full collection, and counts only live objects.
         String histogram = jcmd(pid, "GC.class_histogram");
         saveReport(HISTOGRAMS, holder, histogram);
-        saveReport(NATIVE_MEMORY, holder, jcmd(pid, "VM.native_memory"));
+        String nativeMemory = jcmd(pid, "VM.native_memory");
+        saveReport(NATIVE_MEMORY, holder, nativeMemory);
         String status = Files.readString(process.resolve("status"));
-        add(holder, Gauge.HEAP_MIB, number(histogram, "Total +\\d+ +") / MIB);
-        add(holder, Gauge.DIRECT_MIB, cluster.metric(id, "jvm_pooled_direct_bytes") / MIB);
-        add(holder, Gauge.RESIDENT_MIB, number(status, "VmRSS:\\s+") / 1024);
+        double pooledHeapMib = cluster.metric(id, "jvm_pooled_heap_bytes") / MIB;
+        double directMib = cluster.metric(id, "jvm_pooled_direct_bytes") / MIB;
+        double codeMib = number(nativeMemory, "- +Code \\(reserved=\\d+KB, committed=") / 1024;
+        add(holder, Gauge.HEAP_MIB, number(histogram, "Total +\\d+ +") / MIB - pooledHeapMib);
+        add(holder, Gauge.POOLED_HEAP_MIB, pooledHeapMib);
+        add(holder, Gauge.DIRECT_MIB, directMib);
+        add(holder, Gauge.RESIDENT_MIB, number(status, "VmRSS:\\s+") / 1024 - directMib - codeMib);
         add(holder, Gauge.THREADS, number(status, "Threads:\\s+"));
         add(holder, Gauge.OPEN_FILES, OpenFiles.uncached(process));
         add(holder, Gauge.METRIC_SERIES, (double) cluster.scrape(id)
