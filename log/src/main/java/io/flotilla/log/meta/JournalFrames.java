@@ -36,6 +36,10 @@ final class JournalFrames {
     private static final int COUNT = 16;
     private static final int HEADER = 20;
     private static final int GROUP = 37;
+    private static final int PARTITION = 16;
+    private static final int KNOWN = 20;
+    private static final int TERM = 21;
+    private static final int COMMITTED = 29;
     private static final int SECTOR = 512;
     private static final int KNOWN_WITH_TERM = 2;
     private static final int MOST_GROUPS = 4096;
@@ -216,7 +220,27 @@ final class JournalFrames {
             return true;
         }
         int count = in.getInt(start + COUNT);
-        return in.getInt(start) == MAGIC && count >= 1 && count <= MOST_GROUPS && left < HEADER + count * GROUP;
+        return in.getInt(start) == MAGIC
+                && count >= 1
+                && count <= MOST_GROUPS
+                && left < HEADER + count * GROUP
+                && !hasGarbledGroup(in, start + HEADER);
+    }
+
+    /**
+     * Whether a group between this position and the file's end has a negative number, which neither a write nor a lost sector leaves.
+     * A garbled sector can raise a frame's count, so that the frame seems cut off.
+     */
+    private static boolean hasGarbledGroup(ByteBuffer in, int from) {
+        for (int at = from; at <= in.limit() - GROUP; at += GROUP) {
+            if (in.getInt(at + PARTITION) < 0
+                    || in.get(at + KNOWN) < 0
+                    || in.getInt(at + TERM) < 0
+                    || in.getLong(at + COMMITTED) < 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Where the next whole frame begins, at or after a position; the end if there is none. */

@@ -323,6 +323,44 @@ class HardStateJournalTest {
         assertThat(heard).contains("corrupt at byte");
     }
 
+    @Test
+    void aGarbledCountIsNoInterruptedWrite() throws IOException {
+        byte[] content = endWithAFrameWhoseCountCrossesASector();
+        Random random = new Random(1);
+        for (int at = 512; at < content.length; at++) {
+            content[at] = (byte) random.nextInt();
+        }
+        content[512] = 100;
+        SmallFiles.replace(disk, FILE, ByteBuffer.wrap(content));
+
+        reopen();
+        assertThat(heard).contains("corrupt at byte 493");
+    }
+
+    @Test
+    void aFrameOfManyGroupsMayBeInterruptedAnywhere() throws IOException {
+        byte[] content = endWithAFrameWhoseCountCrossesASector();
+        for (int cut = 493; cut < content.length; cut++) {
+            SmallFiles.replace(disk, FILE, ByteBuffer.wrap(content, 0, cut));
+            reopen();
+            assertThat(heard).as("cut at %d", cut).isNull();
+        }
+    }
+
+    private byte[] endWithAFrameWhoseCountCrossesASector() throws IOException {
+        save(2, 1, 2);
+        for (int term = 1; term <= 7; term++) {
+            save(1, term, 2);
+            tasks.runAll();
+        }
+        assertThat(size()).isEqualTo(493);
+        for (int group = 1; group <= 8; group++) {
+            save(group, 8, HardState.NOBODY);
+        }
+        tasks.runAll();
+        return SmallFiles.read(disk, FILE);
+    }
+
     /** The sector held only the end of a commit mark, so its loss looks like one flipped bit. */
     @Test
     void aLostSectorThatChangesOneBitIsNoCorruption() throws IOException {
