@@ -6,6 +6,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
 import io.flotilla.log.PartitionLog;
+import io.flotilla.log.model.LogFailure;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Role;
 import io.flotilla.raft.quorum.Configuration;
@@ -195,11 +196,20 @@ public final class Oracle {
         return before;
     }
 
+    /** A broker that stops drops the writes that wait for free space, which fails a replica that has not closed yet. */
+    private static boolean stopsOnFullDisk(SimBroker machine, Replica replica) {
+        LogFailure failure = replica.directory().failure();
+        return machine.isStopping() && failure != null && failure.kind() == LogFailure.Kind.ABANDONED;
+    }
+
     private void look(SimBroker machine, Replica replica, Seen before) {
         if (before.truth.exempt) {
             return;
         }
-        if (replica.isFailed() && machine.hasGoodDisk() && !hasUnreadableEnd(machine, replica)) {
+        if (replica.isFailed()
+                && machine.hasGoodDisk()
+                && !hasUnreadableEnd(machine, replica)
+                && !stopsOnFullDisk(machine, replica)) {
             world.fail(where(machine, replica) + " has stopped: " + replica.failure(), null);
         }
         if (replica.isRepairing() && machine.disk().isSound()) {
