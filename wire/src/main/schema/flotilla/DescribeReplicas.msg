@@ -62,6 +62,10 @@ response
     storeProblem     string?  = null tag 5   # why the broker cannot use the object store, if the partition is tiered
     electionCause    string?  = null tag 10  # why it was elected, or has no leader; null if it follows one
     rolledBack       bool tag 11     # it is forgetful only because its directory was rolled back
+    gaps             []Gap tag 12    # the forced recoveries in its log, oldest first; a leader and 0.6.0 report none
+      term           int32           # all earlier terms predate the recovery
+      keptTerm       int32           # of the last entry that it kept; 0: none, or the log no longer shows which
+      keptIndex      int64
   omitted            int32 tag 0     # how many replicas a brief answer leaves out
   clusterId          string? = null tag 40   # null until it has joined one
   foreignCallers     []ForeignCaller tag 41  # brokers of other clusters that keep calling it

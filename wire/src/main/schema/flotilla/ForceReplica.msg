@@ -8,6 +8,7 @@ request
   partition     int32
   term          int32      # of the replica, as shown; -1: it is not open
   lastIndex     int64      # of its log, as shown
+  highestTerm   int32 tag 0   # among the other replicas; the recovery skips past it
 
 response
   errorCode     int16

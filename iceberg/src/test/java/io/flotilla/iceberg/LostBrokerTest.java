@@ -130,7 +130,7 @@ final class LostBrokerTest {
                 List<Recovery> needed = Recovery.needed(reports.askAll());
                 assertThat(needed).map(Recovery::name).containsExactly("t-0");
                 assertThat(needed.get(0).survivor()).isEqualTo(LOST);
-                reports.force(LOST, needed.get(0).chosen());
+                reports.force(LOST, needed.get(0).chosen(), needed.get(0).highestTerm());
             });
         }
     }

@@ -115,7 +115,7 @@ final class ScriptedPartition {
     int force(SimBroker broker, Replica replica) {
         PartitionId id = replica.id();
         var request = new ForceReplicaRequest(
-                id.topicId(), id.partition(), replica.term(), replica.log().lastIndex());
+                id.topicId(), id.partition(), replica.term(), replica.log().lastIndex(), 0);
         ForceReplicaResponse response = call(broker, request, ForceReplicaResponse.class);
         if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
             throw new SimulationFailure("the recovery of " + replica.name() + " failed: " + response, null);

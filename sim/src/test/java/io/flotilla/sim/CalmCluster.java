@@ -237,11 +237,16 @@ final class CalmCluster {
 
     /** Forces a group to continue from that broker's replica. */
     void recover(int survivor, Replica replica) {
+        recover(survivor, replica, 0);
+    }
+
+    void recover(int survivor, Replica replica, int highestTerm) {
         var force = new ForceReplicaRequest(
                 replica.id().topicId(),
                 replica.id().partition(),
                 replica.term(),
-                replica.log().lastIndex());
+                replica.log().lastIndex(),
+                highestTerm);
         short error = await(call(survivor, force, 0, ForceReplicaResponse.class, ForceReplicaResponse::errorCode));
         assertThat(error).isZero();
     }

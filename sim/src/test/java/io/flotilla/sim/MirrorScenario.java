@@ -137,7 +137,8 @@ abstract class MirrorScenario {
                 cluster.image(broker).topic("t").id(),
                 0,
                 replica == null ? -1 : replica.term(),
-                replica == null ? 0 : replica.log().lastIndex());
+                replica == null ? 0 : replica.log().lastIndex(),
+                0);
         assertThat(cluster.await(cluster.call(broker, force, 0, ForceReplicaResponse.class, answer -> answer))
                         .errorMessage())
                 .isNull();

@@ -290,7 +290,7 @@ class TransactionRequestsTest {
         Replica survivor = replica(6, TOPIC);
         assertThat(survivor.logEndOffset()).isEqualTo(1);
         ForceReplicaRequest force = new ForceReplicaRequest(
-                survivor.id().topicId(), 0, survivor.term(), survivor.log().lastIndex());
+                survivor.id().topicId(), 0, survivor.term(), survivor.log().lastIndex(), 0);
         assertThat(producer.ask(6, force, 0, ForceReplicaResponse.class).errorMessage())
                 .isNull();
         cluster.runUntil(() -> replica(6, TOPIC).lastStableOffset() == 2);

@@ -75,7 +75,8 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         boolean isMetadata = id.equals(PartitionId.METADATA);
         return (isMetadata ? context.loop().delay(CALLS_MS) : noteGoingOn(context.loop(), id))
                 .thenCompose(nothing -> replica == null
-                        ? openDamaged(id).thenCompose(opened -> opened.ask(() -> lead(context, opened)))
+                        ? openDamaged(id)
+                                .thenCompose(opened -> opened.ask(() -> lead(context, opened, request.highestTerm())))
                         : replica.ask(() -> force(context, request, replica)));
     }
 
@@ -126,7 +127,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
                     "the replica has changed since the command inspected it: it is in term %d, and its log ends at index %d"
                             .formatted(replica.term(), lastIndex));
         }
-        return force(context, replica);
+        return force(context, replica, request.highestTerm());
     }
 
     private CompletableFuture<Replica> openDamaged(PartitionId id) {
@@ -142,20 +143,22 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     }
 
     /** Has a replica lead alone that was damaged. The only one there ever was needs nobody's word for it. */
-    private CompletableFuture<ForceReplicaResponse> lead(RequestContext context, Replica opened) {
-        return opened.quorum().status().role() == Role.LEADER ? watch(opened) : force(context, opened);
+    private CompletableFuture<ForceReplicaResponse> lead(RequestContext context, Replica opened, int highestTerm) {
+        return opened.quorum().status().role() == Role.LEADER ? watch(opened) : force(context, opened, highestTerm);
     }
 
-    private CompletableFuture<ForceReplicaResponse> force(RequestContext context, Replica replica) {
+    private CompletableFuture<ForceReplicaResponse> force(RequestContext context, Replica replica, int highestTerm) {
+        // Replicas of another recent recovery must see a gap too, or they would not set their logs aside.
+        int term = RecoveryTerms.next(Math.max(replica.term(), highestTerm), clock.millis());
         boolean isEmptyMetadata = replica.id().equals(PartitionId.METADATA)
                 && replica.quorum().status().lastIndex() == 0;
         String obstacle = isEmptyMetadata ? obstacleToNewMetadata() : missingSnapshot(replica);
         if (obstacle == null && context.principal().equals(Principal.BROKER)) {
-            obstacle = continueAfterRestore(replica);
+            obstacle = continueAfterRestore(replica, term);
         } else if (obstacle == null) {
             obstacle = replica.quorum().configuration().members().isEmpty()
-                    ? foundAnew(context, replica)
-                    : forceSoleVoter(context, replica);
+                    ? foundAnew(context, replica, term)
+                    : forceSoleVoter(context, replica, term);
         }
         if (obstacle != null) {
             LOG.warn("Unsafe recovery of {} was refused: {}", replica.name(), obstacle);
@@ -213,8 +216,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     }
 
     /** A broker asks only once every replica has answered, so no copy has more. */
-    private String continueAfterRestore(Replica replica) {
-        int term = RecoveryTerms.next(replica.term(), clock.millis());
+    private String continueAfterRestore(Replica replica, int term) {
         LOG.warn(
                 "{}: most replicas were restored from snapshots, and this one is the most complete. The partition continues at"
                         + " offset {}, without the records that were written after the snapshots",
@@ -230,16 +232,16 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
     }
 
     /** Begins with nothing. */
-    private String foundAnew(RequestContext context, Replica replica) {
+    private String foundAnew(RequestContext context, Replica replica, int term) {
         LOG.warn(
                 "UNSAFE RECOVERY of {}, asked for by {}: this replica is empty, and the"
                         + " partition restarts empty with it. All its records are lost.",
                 replica.name(),
                 context.clientAddress());
-        return replica.group().foundAnew(RecoveryTerms.next(replica.term(), clock.millis()));
+        return replica.group().foundAnew(term);
     }
 
-    private String forceSoleVoter(RequestContext context, Replica replica) {
+    private String forceSoleVoter(RequestContext context, Replica replica, int term) {
         LOG.warn(
                 "UNSAFE RECOVERY of {}, asked for by {}: this replica becomes the only voter of its group with what it holds, up to"
                         + " offset {}. Known to be committed: up to offset {}. Later records that other replicas acknowledged are lost.",
@@ -247,7 +249,7 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
                 context.clientAddress(),
                 replica.logEndOffset(),
                 replica.highWatermark());
-        return replica.group().forceSoleVoter(RecoveryTerms.next(replica.term(), clock.millis()));
+        return replica.group().forceSoleVoter(term);
     }
 
     private static CompletableFuture<ForceReplicaResponse> watch(Replica replica) {

@@ -3,6 +3,8 @@ package io.flotilla.broker.maintenance;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.raft.quorum.Quorum;
+import io.flotilla.wire.message.DescribeReplicasResponse.Gap;
+import io.flotilla.wire.message.ReplicaHistories;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides whether a group continues without an operator after a restore, and from which copy. It does so only where waiting can save
- * nothing: every replica has answered, no disk is lost, and no election can succeed.
+ * nothing: every replica has answered, no disk is lost, all copies share one history, and no election can succeed.
  */
 @NullMarked
 final class MostCompleteCopy {
@@ -52,7 +54,14 @@ final class MostCompleteCopy {
 
     /** An open replica that knows no leader. */
     record Copy(
-            int broker, State state, int term, int lastTerm, long lastIndex, long commitIndex, Configuration members) {}
+            int broker,
+            State state,
+            int term,
+            int lastTerm,
+            long lastIndex,
+            long commitIndex,
+            Configuration members,
+            List<Gap> gaps) {}
 
     /** Returns the copy to continue from, or nothing if the group must wait. */
     static Optional<Copy> choose(Group group, List<Copy> copies) {
@@ -65,7 +74,8 @@ final class MostCompleteCopy {
         boolean mustWait = brokers(copies, State.ROLLED_BACK).isEmpty()
                 || !brokers(copies, State.LOST).isDisjointFrom(voters)
                 || copies.stream().anyMatch(copy -> canElect(intact, copy.members()))
-                || mayHaveSplit(best, copies);
+                || mayHaveSplit(best, copies)
+                || divergesAcrossRecovery(best, copies);
         boolean canLead = best.lastIndex() == 0
                 ? group.kind() == Kind.NEVER_MOVED
                 : best.members().members().contains(best.broker());
@@ -87,6 +97,12 @@ final class MostCompleteCopy {
      */
     private static boolean mayHaveSplit(Copy best, List<Copy> copies) {
         return copies.stream().anyMatch(copy -> copy.lastIndex() > best.lastIndex());
+    }
+
+    /** An earlier recovery's term and entries make its log look the most complete, but an original volume has what it gave up. */
+    private static boolean divergesAcrossRecovery(Copy best, List<Copy> copies) {
+        return copies.stream()
+                .anyMatch(copy -> ReplicaHistories.diverges(copy.lastTerm(), copy.lastIndex(), best.gaps()));
     }
 
     /** A recovery would discard what such a leader commits after the replicas have answered. */

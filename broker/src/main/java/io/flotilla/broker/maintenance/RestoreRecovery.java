@@ -206,19 +206,23 @@ public final class RestoreRecovery {
                 replica.lastTerm(),
                 replica.lastIndex(),
                 replica.commitIndex(),
-                new Configuration(nodes(replica.voters()), nodes(replica.learners()), nodes(replica.outgoing())));
+                new Configuration(nodes(replica.voters()), nodes(replica.learners()), nodes(replica.outgoing())),
+                replica.gaps());
     }
 
     private CompletableFuture<Void> recover(Candidate candidate) {
         return MostCompleteCopy.choose(candidate.group(), candidate.copies())
-                .map(copy -> force(candidate.replica(), copy))
+                .map(copy -> force(candidate, copy))
                 .orElseGet(Futures::done);
     }
 
     /** Every broker that was rolled back asks the same copy. Only the first succeeds, because the copy's term has then changed. */
-    private CompletableFuture<Void> force(Replica replica, Copy chosen) {
+    private CompletableFuture<Void> force(Candidate candidate, Copy chosen) {
+        Replica replica = candidate.replica();
+        int highestTerm = candidate.copies().stream().mapToInt(Copy::term).max().orElseThrow();
         PartitionId id = replica.id();
-        var request = new ForceReplicaRequest(id.topicId(), id.partition(), chosen.term(), chosen.lastIndex());
+        var request =
+                new ForceReplicaRequest(id.topicId(), id.partition(), chosen.term(), chosen.lastIndex(), highestTerm);
         return brokers.<ForceReplicaResponse>askBroker(chosen.broker(), ApiKey.FORCE_REPLICA, request)
                 .handleAsync(
                         (response, failure) -> {

@@ -14,6 +14,7 @@ import io.flotilla.wire.message.ReplicaCodes;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -55,6 +56,13 @@ final class RecoverCommand implements Runnable {
     @Option(names = "--all", description = "All partitions that have lost their majority.")
     private boolean all;
 
+    @Option(
+            names = "--history-of",
+            split = ",",
+            paramLabel = "BROKER",
+            description = "Where copies diverge across an earlier recovery, keep the history that these brokers have.")
+    private Set<Integer> historyOf = new TreeSet<>();
+
     @Option(names = "--unsafe", description = "Confirm that records can be lost.")
     private boolean unsafe;
 
@@ -74,7 +82,8 @@ final class RecoverCommand implements Runnable {
             ReplicaReports reports = new ReplicaReports(client);
             ReplicaReports.Survey survey = reports.surveyAll();
             survey.split().ifPresent(split -> RecoveryFormat.printSplit(split, out()));
-            List<Recovery> needed = all ? Recovery.needed(survey.reports()) : select(named, survey.reports());
+            List<Recovery> needed =
+                    all ? Recovery.needed(survey.reports(), historyOf) : select(named, survey.reports());
             if (needed.isEmpty() && survey.split().isPresent()) {
                 throw new CommandException(
                         "this side of the split has its majorities; ask a broker of the other cluster with --bootstrap");
@@ -96,7 +105,7 @@ final class RecoverCommand implements Runnable {
             if (yes) {
                 carryOut(reports, needed);
             } else {
-                RecoveryFormat.printAdvice(needed, all, out());
+                RecoveryFormat.printAdvice(needed, all, historyOf, out());
             }
         }
     }
@@ -105,10 +114,10 @@ final class RecoverCommand implements Runnable {
         return spec.commandLine().getOut();
     }
 
-    private static List<Recovery> select(List<PartitionName> named, SortedMap<Integer, Report> reports) {
+    private List<Recovery> select(List<PartitionName> named, SortedMap<Integer, Report> reports) {
         List<String> names = new ArrayList<>(
                 named.stream().map(PartitionName::toString).distinct().toList());
-        List<Recovery> wanted = Recovery.needed(reports).stream()
+        List<Recovery> wanted = Recovery.needed(reports, historyOf).stream()
                 .filter(recovery -> names.remove(recovery.name()))
                 .toList();
         if (!names.isEmpty()) {
@@ -121,6 +130,7 @@ final class RecoverCommand implements Runnable {
     }
 
     private void carryOut(ReplicaReports reports, List<Recovery> needed) {
+        requireChoices(needed);
         List<Recovery> rest = new ArrayList<>(needed);
         if (needed.get(0).isMetadata() && needed.get(0).survivor() >= 0) {
             force(reports, rest.remove(0));
@@ -129,6 +139,7 @@ final class RecoverCommand implements Runnable {
             }
             // Brokers that were started without metadata open their other replicas only now.
             rest = all ? awaitReplicas(reports) : rest;
+            requireChoices(rest);
         }
         List<String> failed = new ArrayList<>();
         List<String> unsaid = new ArrayList<>();
@@ -151,6 +162,18 @@ final class RecoverCommand implements Runnable {
         }
     }
 
+    private static void requireChoices(List<Recovery> needed) {
+        List<String> names = needed.stream()
+                .filter(Recovery::needsChoice)
+                .map(Recovery::name)
+                .toList();
+        if (!names.isEmpty()) {
+            throw new CommandException(
+                    "the copies of " + String.join(", ", names)
+                            + " diverge. Run without --yes to see their histories, then name brokers of only one with --history-of");
+        }
+    }
+
     private static boolean givesUpMuch(Recovery recovery) {
         return recovery.beginsAnew() || recovery.isDamaged();
     }
@@ -161,7 +184,7 @@ final class RecoverCommand implements Runnable {
     }
 
     private void force(ReplicaReports reports, Recovery recovery) {
-        ForceReplicaResponse forced = reports.force(recovery.survivor(), recovery.chosen());
+        ForceReplicaResponse forced = reports.force(recovery.survivor(), recovery.chosen(), recovery.highestTerm());
         long first = recovery.chosen().logStartOffset();
         long last = forced.highWatermark() - 1;
         out().printf(
@@ -189,7 +212,7 @@ final class RecoverCommand implements Runnable {
             }
             now = reports.askAll();
         }
-        return Recovery.needed(now).stream()
+        return Recovery.needed(now, historyOf).stream()
                 .filter(recovery -> !recovery.isMetadata())
                 .toList();
     }

@@ -4,6 +4,7 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Table;
 import io.flotilla.client.admin.ClusterSplit;
+import io.flotilla.client.explain.History;
 import io.flotilla.client.explain.Recovery;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import java.io.PrintWriter;
@@ -35,6 +36,10 @@ final class RecoveryFormat {
     private static void print(Recovery recovery, PrintWriter out) {
         out.printf("%s%s%n", recovery.name(), recovery.isMetadata() ? ", the cluster's metadata" : "");
         out.println("  " + recovery.quorum());
+        if (recovery.histories().size() > 1) {
+            printHistories(recovery, out);
+            return;
+        }
         if (recovery.survivor() < 0) {
             out.println("  No replica is left to recover from.");
             out.println();
@@ -87,6 +92,31 @@ final class RecoveryFormat {
         if (recovery.isMetadata()) {
             out.println("  These are changes of topics, settings, users and ACLs.");
         }
+        out.println();
+    }
+
+    private static void printHistories(Recovery recovery, PrintWriter out) {
+        out.println(
+                "  Its copies diverge across an earlier recovery, as when original volumes return after a restore.");
+        Table table = new Table("  HISTORY", "ON", "LAST TERM", "LOG START", "HIGH WATERMARK", "LOG END");
+        List<History> histories = recovery.histories();
+        for (int i = 0; i < histories.size(); i++) {
+            Replica best = histories.get(i).best();
+            table.row(
+                    i == histories.size() - 1 ? "  original" : "  recovered",
+                    brokers(histories.get(i).brokers()),
+                    best.lastTerm(),
+                    best.logStartOffset(),
+                    best.highWatermark(),
+                    best.logEndOffset());
+        }
+        table.print(out);
+        if (recovery.needsChoice()) {
+            out.println("  Choose one: name its brokers with --history-of.");
+        } else {
+            out.printf("  Recovers from: broker %d, which has most of the chosen history.%n", recovery.survivor());
+        }
+        out.println("  Lost: the records that only another history has. Its brokers keep them in stray logs.");
         out.println();
     }
 
@@ -162,7 +192,7 @@ final class RecoveryFormat {
     }
 
     /** How to go on from a dry run. */
-    static void printAdvice(List<Recovery> needed, boolean all, PrintWriter out) {
+    static void printAdvice(List<Recovery> needed, boolean all, Collection<Integer> historyOf, PrintWriter out) {
         SortedSet<Integer> silent = new TreeSet<>();
         SortedSet<Integer> emptied = new TreeSet<>();
         for (Recovery recovery : needed) {
@@ -186,7 +216,11 @@ final class RecoveryFormat {
                             + needed.get(0).name() + " alone, and repeat this command.");
         }
         String names = all ? "--all" : needed.stream().map(Recovery::name).collect(Collectors.joining(" "));
-        out.println("Then: flotilla partition recover --unsafe --yes " + names);
+        String choice = needed.stream().anyMatch(Recovery::needsChoice)
+                ? "BROKER"
+                : historyOf.stream().map(String::valueOf).collect(Collectors.joining(","));
+        out.println("Then: flotilla partition recover --unsafe --yes " + names
+                + (choice.isEmpty() ? "" : " --history-of " + choice));
         out.flush();
     }
 

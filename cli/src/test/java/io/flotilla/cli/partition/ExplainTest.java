@@ -12,6 +12,7 @@ import io.flotilla.client.explain.Explainer;
 import io.flotilla.client.explain.Explanation;
 import io.flotilla.client.explain.Recovery;
 import io.flotilla.raft.core.ReplicationState;
+import io.flotilla.wire.message.DescribeReplicasResponse.Gap;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -296,12 +298,12 @@ class ExplainTest {
         assertGolden(text(explanation(before, now)));
     }
 
-    private String recovery() {
+    private String recovery(Integer... historyOf) {
         StringWriter text = new StringWriter();
-        List<Recovery> needed = Recovery.needed(now.reports());
+        List<Recovery> needed = Recovery.needed(now.reports(), Set.of(historyOf));
         RecoveryFormat.print(needed, new PrintWriter(text));
         if (!needed.isEmpty()) {
-            RecoveryFormat.printAdvice(needed, false, new PrintWriter(text));
+            RecoveryFormat.printAdvice(needed, false, List.of(historyOf), new PrintWriter(text));
         }
         return text.toString();
     }
@@ -325,7 +327,9 @@ class ExplainTest {
                 topic.survivors(),
                 topic.survivor(),
                 topic.lost(),
-                topic.untold());
+                topic.untold(),
+                topic.histories(),
+                topic.highestTerm());
 
         assertThat(advice(metadata, true)).contains("may be incomplete", "recover __cluster_metadata-0 alone");
         assertThat(advice(metadata, false)).doesNotContain("may be incomplete");
@@ -334,7 +338,7 @@ class ExplainTest {
 
     private static String advice(Recovery recovery, boolean all) {
         StringWriter text = new StringWriter();
-        RecoveryFormat.printAdvice(List.of(recovery), all, new PrintWriter(text));
+        RecoveryFormat.printAdvice(List.of(recovery), all, List.of(), new PrintWriter(text));
         return text.toString();
     }
 
@@ -382,7 +386,28 @@ class ExplainTest {
         assertThat(recovery.isPremature()).isFalse();
     }
 
-    /** As on a disk from before an earlier forced recovery. */
+    @Test
+    void recoveryShowsDivergingHistoriesAndLetsTheOperatorChoose() {
+        int term = 900_000_000;
+        now.with(1, open(2, -1, 60).forgetful(true))
+                .with(2, open(2, -1, 70).forgetful(true))
+                .with(3, open(term, -1, 80).gaps(List.of(new Gap(term, 2, 50))));
+
+        assertThat(recovery())
+                .containsPattern("recovered +broker 3 ")
+                .containsPattern("original +brokers 1, 2 ")
+                .contains("--history-of BROKER")
+                .doesNotContain("Recovers from");
+        assertThat(recovery(1)).contains("Recovers from: broker 2", "--history-of 1");
+        assertThat(recovery(3, 4)).contains("Recovers from: broker 3");
+        assertThat(List.of(recovery(1, 3), recovery(4))).allMatch(text -> text.contains("Choose one"));
+        assertThat(Recovery.needed(now.reports(), Set.of(1)).get(0).highestTerm())
+                .isEqualTo(term);
+
+        now.with(3, open(term, -1, 80).gaps(List.of(new Gap(term, 2, 70))));
+        assertThat(recovery()).contains("Recovers from: broker 3").doesNotContain("diverge");
+    }
+
     @Test
     void recoveryIgnoresAForgetfulReplicaWhoseLongerLogEndsInAnEarlierTerm() {
         now.with(1, open(9, -1, 202).lastTerm(2).forgetful(true))

@@ -101,14 +101,16 @@ public final class ReplicaReports {
      * Makes a broker's replica the only voter of its group, unsafely.
      *
      * @param seen the replica as it was when somebody decided this; refused if it has changed since
+     * @param highestTerm among the group's replicas
      * @return the term in which it leads now, and the end of what it serves
      */
-    public ForceReplicaResponse force(int broker, DescribeReplicasResponse.Replica seen) {
+    public ForceReplicaResponse force(int broker, DescribeReplicasResponse.Replica seen, int highestTerm) {
         ForceReplicaRequest request = ForceReplicaRequest.builder()
                 .topicId(seen.topicId())
                 .partition(seen.partition())
                 .term(seen.term())
                 .lastIndex(seen.lastIndex())
+                .highestTerm(highestTerm)
                 .build();
         HostPort address = brokers().get(broker);
         if (address == null) {

@@ -9,8 +9,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -21,9 +23,11 @@ import java.util.TreeSet;
  * @param quorum the arithmetic that has failed, in words
  * @param survivors the replicas that are left, by broker; those that have lost some or all of what they had only if they still
  *     have more of the log than all others; and those that are damaged only where all others are empty
- * @param survivor the broker of the one that has most of the log, or -1 when none is left
+ * @param survivor the broker of the one that has most of the log, or -1 when none is left or the operator {@linkplain #needsChoice must choose}
  * @param lost the voters that do not count any more
  * @param untold brokers that may have a replica and do not tell
+ * @param histories several if the copies diverge across an earlier recovery; the survivors then belong to the chosen one
+ * @param highestTerm among the replicas that answer
  */
 public record Recovery(
         String topic,
@@ -32,11 +36,13 @@ public record Recovery(
         Map<Integer, Replica> survivors,
         int survivor,
         SortedSet<Integer> lost,
-        SortedSet<Integer> untold) {
+        SortedSet<Integer> untold,
+        List<History> histories,
+        int highestTerm) {
     private static final String METADATA = "__cluster_metadata";
 
     /** As in an election: the later last term wins, then the longer log (Raft section 5.4.1). */
-    private static final Comparator<Replica> BY_LOG =
+    static final Comparator<Replica> BY_LOG =
             Comparator.comparingInt(Replica::lastTerm).thenComparingLong(Replica::lastIndex);
 
     /** The name, {@code TOPIC-N}. */
@@ -47,6 +53,11 @@ public record Recovery(
     /** Whether it is the cluster's own metadata, which all other partitions depend on. */
     public boolean isMetadata() {
         return topic.equals(METADATA);
+    }
+
+    /** Whether the copies diverge, and the operator has not chosen one history. */
+    public boolean needsChoice() {
+        return histories.size() > 1 && survivor == Situation.NOBODY;
     }
 
     /** The replica that would go on. */
@@ -77,6 +88,11 @@ public record Recovery(
 
     /** All partitions that have lost their majority, the cluster's metadata first. */
     public static List<Recovery> needed(SortedMap<Integer, Report> reports) {
+        return needed(reports, Set.of());
+    }
+
+    /** Like {@link #needed(SortedMap)}. Where copies diverge, it keeps the history that the {@code preferred} brokers have, if that is only one. */
+    public static List<Recovery> needed(SortedMap<Integer, Report> reports, Set<Integer> preferred) {
         SortedSet<Replica> known = new TreeSet<>(
                 Comparator.comparing((Replica replica) -> !replica.topic().equals(METADATA))
                         .thenComparing(Replica::topic)
@@ -90,7 +106,7 @@ public record Recovery(
         for (Replica replica : known) {
             Situation situation = new Situation(replica.topic(), replica.partition(), reports);
             if (isLost(situation)) {
-                needed.add(of(replica.topic(), replica.partition(), situation));
+                needed.add(of(replica.topic(), replica.partition(), situation, preferred));
             }
         }
         return needed;
@@ -104,8 +120,16 @@ public record Recovery(
                 && situation.halves().stream().anyMatch(voters -> !situation.hasMajority(voters));
     }
 
-    private static Recovery of(String topic, int partition, Situation situation) {
-        Map<Integer, Replica> survivors = survivors(topic, situation);
+    private static Recovery of(String topic, int partition, Situation situation, Set<Integer> preferred) {
+        List<History> histories = History.of(situation.replicas());
+        Map<Integer, Replica> candidates = new TreeMap<>(situation.replicas());
+        if (histories.size() > 1) {
+            List<History> named = histories.stream()
+                    .filter(history -> !Collections.disjoint(history.brokers(), preferred))
+                    .toList();
+            candidates.keySet().retainAll(named.size() == 1 ? named.get(0).brokers() : Set.of());
+        }
+        Map<Integer, Replica> survivors = survivors(topic, situation, candidates);
         int survivor = survivors.keySet().stream()
                 .max(Comparator.<Integer, Replica>comparing(survivors::get, BY_LOG)
                         .thenComparingLong(broker -> survivors.get(broker).highWatermark())
@@ -123,14 +147,18 @@ public record Recovery(
         SortedSet<Integer> untold = situation.untold();
         // One that is not open for its damage tells what it has all the same.
         untold.remove(survivor);
-        return new Recovery(topic, partition, String.join(" ", quorums), survivors, survivor, lost, untold);
+        int highestTerm =
+                situation.replicas().values().stream().mapToInt(Replica::term).reduce(0, Math::max);
+        return new Recovery(
+                topic, partition, String.join(" ", quorums), survivors, survivor, lost, untold, histories, highestTerm);
     }
 
-    private static Map<Integer, Replica> survivors(String topic, Situation situation) {
+    private static Map<Integer, Replica> survivors(
+            String topic, Situation situation, Map<Integer, Replica> candidates) {
         Map<Integer, Replica> whole = new LinkedHashMap<>();
         Map<Integer, Replica> others = new LinkedHashMap<>();
         Map<Integer, Replica> damaged = new LinkedHashMap<>();
-        situation.replicas().forEach((broker, replica) -> {
+        candidates.forEach((broker, replica) -> {
             if (situation.works(broker)) {
                 whole.put(broker, replica);
             } else if (replica.state() == ReplicaCodes.OPEN

@@ -61,9 +61,11 @@ final class DiskChecks {
                         Amounts.count(strays.count(), "stray log"),
                         String.join(", ", strays.largest()),
                         strays.count() > strays.largest().size() ? " and smaller ones" : "");
-        String advice = "The broker has set them aside, and never reads them. `flotilla log dump -r` prints one."
-                + " If no records are missing, run `rm -r %s/*-stray` on its machine; the broker can keep running."
-                        .formatted(shellWord(strays.path()));
+        String advice =
+                "The broker has set them aside, and never reads them. They may be the only copy of records or whole topics"
+                        + " that a recovery or a restore gave up. `flotilla log dump -r` prints one."
+                        + " Only if you need none of their records, run `rm -r %s/*-stray` on its machine; the broker can keep running."
+                                .formatted(shellWord(strays.path()));
         return new Finding(Kind.STRAY_LOGS, message, List.of(), advice);
     }
 

@@ -356,7 +356,7 @@ class HealthTest {
                 .containsExactly(
                         "Log directory /data of broker 1 holds 2.0 KiB in 1 stray log: a-0.x-stray",
                         "Log directory /it's data of broker 1 holds 4.0 KiB in 9 stray logs: b-0.x-stray, b-1.x-stray and smaller ones");
-        assertThat(health.findings().get(0).advice()).contains("`rm -r /data/*-stray`");
+        assertThat(health.findings().get(0).advice()).contains("may be the only copy", "`rm -r /data/*-stray`");
         assertThat(health.findings().get(1).advice()).contains("`rm -r '/it'\\''s data'/*-stray`");
     }
 

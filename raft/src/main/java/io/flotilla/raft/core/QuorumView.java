@@ -1,6 +1,7 @@
 package io.flotilla.raft.core;
 
 import io.flotilla.raft.quorum.Configuration;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Describes a Raft group as one replica sees it. Call it on the replica's loop. No method changes anything or fails. */
@@ -17,6 +18,9 @@ public interface QuorumView {
 
     /** The term of the entry at {@code index}, or -1 if the log does not reach there. */
     int termAt(long index);
+
+    /** The forced recoveries in the log, oldest first. One gap stands for all those before the log's start. */
+    List<TermGap> gaps();
 
     /**
      * True if this replica has a vote and remembers what it promised, and no change of the members is under way: then another one may begin

@@ -5,6 +5,7 @@ import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
+import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
@@ -508,6 +509,11 @@ public final class RaftCore implements QuorumView {
     @Override
     public int termAt(long index) {
         return log.termAt(index);
+    }
+
+    @Override
+    public List<TermGap> gaps() {
+        return log.gaps();
     }
 
     /** The members that were in force at {@code index}: as a snapshot up to there has to say. Of what the log still reaches. */

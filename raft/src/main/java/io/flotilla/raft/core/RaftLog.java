@@ -90,6 +90,10 @@ final class RaftLog {
         return terms.lastIndexWithin(Math.min(index, lastIndex), term);
     }
 
+    List<TermGap> gaps() {
+        return terms.gaps();
+    }
+
     void append(EntryRef entry) {
         if (entry.firstIndex() != lastIndex + 1) {
             throw new InvariantViolation("entry " + entry + " does not follow index " + lastIndex);

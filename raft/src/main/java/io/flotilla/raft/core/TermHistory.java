@@ -1,6 +1,8 @@
 package io.flotilla.raft.core;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The term of every index, as the short sorted list of where terms begin. Answers for indexes from the base (the position
@@ -93,6 +95,21 @@ final class TermHistory {
             at--;
         }
         return at < 0 && baseTerm > term ? baseIndex - 1 : last;
+    }
+
+    /** See {@link QuorumView#gaps}. */
+    List<TermGap> gaps() {
+        List<TermGap> gaps = new ArrayList<>();
+        if (RecoveryTerms.isRecoveryBetween(0, baseTerm)) {
+            gaps.add(new TermGap(baseTerm - RecoveryTerms.SKIPPED / 2 + 1, 0, 0));
+        }
+        for (int at = 0; at < size; at++) {
+            int before = at == 0 ? baseTerm : terms[at - 1];
+            if (RecoveryTerms.isRecoveryBetween(before, terms[at])) {
+                gaps.add(new TermGap(terms[at], before, starts[at] - 1));
+            }
+        }
+        return gaps;
     }
 
     /** The position of the last term that begins at or before {@code index}, or -1. */

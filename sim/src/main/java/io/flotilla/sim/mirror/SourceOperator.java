@@ -128,7 +128,7 @@ public final class SourceOperator {
         Replica replica = survivor.broker().replicas().get(id);
         client.world().note(replica.name() + " is forced to go on from offset " + replica.logEndOffset());
         ForceReplicaRequest request = new ForceReplicaRequest(
-                id.topicId(), id.partition(), replica.term(), replica.log().lastIndex());
+                id.topicId(), id.partition(), replica.term(), replica.log().lastIndex(), 0);
         client.call(survivor.id(), request, ForceReplicaResponse.class, 3 * TIMEOUT_MS, response -> {
             // A broken connection can lose the answer to a recovery that worked.
             boolean recovered = RecoveryTerms.isRecoveryBetween(request.term(), replica.term());

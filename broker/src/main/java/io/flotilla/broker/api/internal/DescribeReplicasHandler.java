@@ -26,6 +26,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.ForeignCaller;
+import io.flotilla.wire.message.DescribeReplicasResponse.Gap;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -264,6 +265,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .syncedIndex(status.durableIndex())
                 .lastIndex(status.lastIndex())
                 .lastTerm(status.lastTerm())
+                .gaps(replica.isLeading() ? List.of() : gaps(replica))
                 .logStartOffset(replica.logStartOffset())
                 .highWatermark(replica.highWatermark())
                 .lastStableOffset(replica.lastStableOffset())
@@ -287,6 +289,12 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                         .txnProducerEpoch(oldest.producerEpoch())
                         .txnFirstOffset(oldest.firstOffset())
                         .txnAgeMs(Math.max(0, clock.millis() - oldest.startedMs())));
+    }
+
+    private static List<Gap> gaps(ReplicaView replica) {
+        return replica.quorum().gaps().stream()
+                .map(gap -> new Gap(gap.term(), gap.keptTerm(), gap.keptIndex()))
+                .toList();
     }
 
     private static String problem(ReplicaView replica) {
