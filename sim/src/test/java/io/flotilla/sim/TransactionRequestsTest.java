@@ -83,6 +83,30 @@ class TransactionRequestsTest {
         assertThat(aborted(3)).containsExactly(4L);
     }
 
+    /** As after a restore in which the partition's snapshot is newer than the coordinator's. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anApplicationStartsThoughAPartitionKnowsALaterEpochOrCoordinator(boolean laterEpoch) {
+        start(3, 3);
+        assertThat(cluster.await(producer.produce(3, 12, 0))).isEqualTo(NONE);
+        if (laterEpoch) {
+            producer.epoch = 100;
+        } else {
+            producer.coordinatorEpoch = 100;
+        }
+        assertThat(producer.writeAbortMarker(3, TOPIC)).isEqualTo(NONE);
+        cluster.broker(COORDINATOR).kill();
+        cluster.broker(COORDINATOR).start();
+        cluster.run(5_000);
+
+        assertThat(producer.init()).isEqualTo(NONE);
+        long offset = replica(3, TOPIC).logEndOffset();
+        assertThat(cluster.await(producer.produce(3, 12, 0))).isEqualTo(NONE);
+        assertThat(producer.end(5, true)).isEqualTo(NONE);
+        cluster.runUntil(() -> replica(3, TOPIC).lastStableOffset() == offset + 2);
+        assertThat(aborted(3)).containsExactly(0L);
+    }
+
     @Test
     void offsetsArePendingUntilTheMarkerAlsoAcrossARestart() {
         start(3, 3);

@@ -47,7 +47,6 @@ import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.ListPartitionReassignmentsRequest;
 import io.flotilla.wire.message.ListPartitionReassignmentsResponse;
-import io.flotilla.wire.message.ProducerIdBlockRequest;
 import io.flotilla.wire.message.ProducerIdBlockResponse;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RegisterBrokerResponse;
@@ -223,8 +222,8 @@ public final class ClusterController implements StateMachine {
     }
 
     /** The next block of producer ids. */
-    public Outcome<ProducerIdBlockResponse> allocateProducerIds(ProducerIdBlockRequest request) {
-        return ProducerIdBlocks.allocate(state, term);
+    public Outcome<ProducerIdBlockResponse> allocateProducerIds(long nowMs) {
+        return ProducerIdBlocks.allocate(state, term, nowMs, random);
     }
 
     public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +30,11 @@ final class Completions {
     private final Timers timers;
     private final TransactionServices services;
     private final Recorder recorder;
-    private final Map<String, CompletableFuture<Void>> sending = new LinkedHashMap<>();
+
+    /** Writes a transactional id's record again. */
+    private final Function<String, Outcome<?>> rewrite;
+
+    private final Map<String, CompletableFuture<ErrorCode>> sending = new LinkedHashMap<>();
 
     /** By transactional id, in order of arrival. No list is empty. */
     private final Map<String, List<Waiter>> waiters = new LinkedHashMap<>();
@@ -45,11 +50,12 @@ final class Completions {
         Outcome<Void> complete(String transactionalId, boolean awaited);
     }
 
-    Completions(int term, Timers timers, TransactionServices services, Recorder recorder) {
+    Completions(int term, Timers timers, TransactionServices services, Recorder recorder, Function<String, Outcome<?>> rewrite) {
         this.term = term;
         this.timers = timers;
         this.services = services;
         this.recorder = recorder;
+        this.rewrite = rewrite;
     }
 
     /** Returns the follow-up for the command that writes a prepare record. */
@@ -68,13 +74,26 @@ final class Completions {
     }
 
     /** Starts the second phase of a transaction whose prepare record is committed. */
-    @SuppressWarnings("FutureReturnValueIgnored") // Fails only when cancelled.
     void sendMarkers(String transactionalId, Transaction prepared) {
+        sendMarkers(transactionalId, prepared, term);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Fails only when cancelled.
+    private void sendMarkers(String transactionalId, Transaction prepared, int coordinatorEpoch) {
         TransactionMarker marker = new TransactionMarker(
-                prepared.producerId(), prepared.epoch(), prepared.state() == TransactionState.PREPARE_COMMIT, term);
-        CompletableFuture<Void> written = services.markers().send(marker, prepared.version(), prepared.partitions());
+                prepared.producerId(), prepared.epoch(), prepared.state() == TransactionState.PREPARE_COMMIT, coordinatorEpoch);
+        CompletableFuture<ErrorCode> written = services.markers().send(marker, prepared.version(), prepared.partitions());
         sending.put(transactionalId, written);
-        written.thenRun(() -> timers.execute(() -> complete(transactionalId)));
+        written.thenAccept(error -> timers.execute(() -> error == ErrorCode.NONE ? complete(transactionalId) : overrule(transactionalId, prepared)));
+    }
+
+    /**
+     * Handles a partition that knows a later coordinator. If this one can still commit a record, it has no successor: a restore lost
+     * that term, and the markers must pass it.
+     */
+    private Outcome<?> overrule(String transactionalId, Transaction prepared) {
+        FollowUp resend = new FollowUp.AfterCommit(() -> sendMarkers(transactionalId, prepared, Integer.MAX_VALUE));
+        return rewrite.apply(transactionalId).then(List.of(resend));
     }
 
     /** Defers a request until the transaction is complete, and then runs {@code retry} in the same batch. */

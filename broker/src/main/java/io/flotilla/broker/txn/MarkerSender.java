@@ -51,7 +51,8 @@ public final class MarkerSender implements TransactionServices.Markers {
     private static final class Job {
         final TransactionMarker marker;
         final byte version;
-        final CompletableFuture<Void> done = new CompletableFuture<>();
+        final CompletableFuture<ErrorCode> done = new CompletableFuture<>();
+        ErrorCode result = ErrorCode.NONE;
         int missing;
 
         Job(TransactionMarker marker, byte version, int partitions) {
@@ -60,9 +61,9 @@ public final class MarkerSender implements TransactionServices.Markers {
             this.missing = partitions;
         }
 
-        void written() {
+        void finishPartition() {
             if (--missing == 0) {
-                done.complete(null);
+                done.complete(result);
             }
         }
     }
@@ -86,10 +87,10 @@ public final class MarkerSender implements TransactionServices.Markers {
     }
 
     @Override
-    public CompletableFuture<Void> send(
+    public CompletableFuture<ErrorCode> send(
             TransactionMarker marker, byte transactionVersion, List<TxnPartition> partitions) {
         if (partitions.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(ErrorCode.NONE);
         }
         Job job = new Job(marker, transactionVersion, partitions.size());
         loop.execute(() -> {
@@ -142,7 +143,7 @@ public final class MarkerSender implements TransactionServices.Markers {
                             List<Write> left = new ArrayList<>();
                             for (Write write : writes) {
                                 if (failure == null && write.partition().idIn(metadata.image()) == null) {
-                                    write.job().written();
+                                    write.job().finishPartition();
                                 } else {
                                     left.add(write);
                                 }
@@ -191,7 +192,10 @@ public final class MarkerSender implements TransactionServices.Markers {
                     if (error == ErrorCode.NONE
                             || error == ErrorCode.INVALID_PRODUCER_EPOCH
                             || error == ErrorCode.POLICY_VIOLATION) {
-                        job.written();
+                        job.finishPartition();
+                    } else if (error == ErrorCode.TRANSACTION_COORDINATOR_FENCED) {
+                        job.result = error;
+                        job.finishPartition();
                     } else {
                         refused.computeIfAbsent(error, key -> new ArrayList<>())
                                 .add(new Write(job, new TxnPartition(topic.name(), partition.partitionIndex())));

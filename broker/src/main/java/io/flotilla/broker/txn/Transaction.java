@@ -111,7 +111,8 @@ public record Transaction(
         if (client.equals(producer())) {
             return ErrorCode.NONE;
         }
-        return client.id() == producerId || follows(client)
+        // A successor with another producer id continues the epochs.
+        return client.id() == producerId || client.epoch() < epoch || follows(client)
                 ? ErrorCode.PRODUCER_FENCED
                 : ErrorCode.INVALID_PRODUCER_ID_MAPPING;
     }

@@ -18,12 +18,14 @@ import io.flotilla.wire.record.Record;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -54,6 +56,12 @@ public final class TransactionMachine implements CoordinatorMachine {
     /** The entries of {@link #transactions} in state Ongoing. */
     private final Map<String, Transaction> ongoing = new LinkedHashMap<>();
 
+    /**
+     * The keys of {@link #transactions} whose producer id an earlier coordinator issued. If the log was restored from a snapshot, which
+     * no coordinator can rule out, clients and partitions know later epochs of that id. So a new producer gets another one.
+     */
+    private final Set<String> inheritedIds = new HashSet<>();
+
     private boolean loaded;
 
     private record AbortKey(String transactionalId) {}
@@ -64,7 +72,7 @@ public final class TransactionMachine implements CoordinatorMachine {
         this.partition = partition;
         this.timers = timers;
         this.services = services;
-        this.completions = new Completions(term, timers, services, this::complete);
+        this.completions = new Completions(term, timers, services, this::complete, this::rewrite);
         this.heap = new HeapAccount(services.heap());
         this.admissions = new Admissions(term, services, heap, maxBatchBytes);
         this.logThrottle = new LogThrottle(services.clock());
@@ -121,6 +129,12 @@ public final class TransactionMachine implements CoordinatorMachine {
         if (current.state() == TransactionState.ONGOING) {
             Transaction aborted = current.preparedWithNextEpoch(false, recovers, freshId, now());
             return prepare(id, aborted, completions.await(id, () -> retry.apply(Transaction.NO_ID)));
+        }
+        if (!recovers && !current.isExhausted() && inheritedIds.contains(id)) {
+            // The epoch still rises, because Flink takes epoch 0 for a transactional id that was never used.
+            return freshId == Transaction.NO_ID
+                    ? withFreshId(retry)
+                    : write(id, Transaction.empty(freshId, current.epoch() + 1, Transaction.NO_ID, timeoutMs, now()));
         }
         long previousId = recovers ? current.producerId() : Transaction.NO_ID;
         return write(
@@ -179,6 +193,10 @@ public final class TransactionMachine implements CoordinatorMachine {
 
     private Outcome<Void> complete(String id, boolean awaited) {
         return admissions.complete(id, Objects.requireNonNull(transactions.get(id)), awaited);
+    }
+
+    private Outcome<?> rewrite(String id) {
+        return write(id, Objects.requireNonNull(transactions.get(id)));
     }
 
     /** Commits or aborts the producer's transaction. The response leaves once the decision is committed, before the markers. */
@@ -256,10 +274,14 @@ public final class TransactionMachine implements CoordinatorMachine {
             String id = TransactionRecords.readKey(record.key());
             Transaction stored = record.value() == null ? null : TransactionRecords.readValue(record.value());
             Transaction next = loaded || stored == null ? stored : stored.inherited();
+            Transaction previous = transactions.get(id);
             if (loaded) {
-                admissions.changed(id, transactions.get(id), next);
+                admissions.changed(id, previous, next);
             }
-            heap.add(id, heapBytes(id, next) - heapBytes(id, transactions.get(id)));
+            if (previous != null && (next == null || next.producerId() != previous.producerId())) {
+                inheritedIds.remove(id);
+            }
+            heap.add(id, heapBytes(id, next) - heapBytes(id, previous));
             transactions.compute(id, (key, before) -> next);
             ongoing.compute(
                     id, (key, before) -> next != null && next.state() == TransactionState.ONGOING ? next : null);
@@ -281,6 +303,7 @@ public final class TransactionMachine implements CoordinatorMachine {
     @Override
     public void loaded() {
         loaded = true;
+        inheritedIds.addAll(transactions.keySet());
         transactions.forEach((id, transaction) -> {
             if (transaction.state().isPrepared()) {
                 completions.sendMarkers(id, transaction);

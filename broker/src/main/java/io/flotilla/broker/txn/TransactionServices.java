@@ -3,6 +3,7 @@ package io.flotilla.broker.txn;
 import io.flotilla.broker.coordinator.StateMemory;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metrics.Counter;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.TransactionMarker;
 import java.util.List;
 import java.util.OptionalLong;
@@ -30,7 +31,10 @@ public record TransactionServices(
     /** Carries a decision to the partitions of its transaction. */
     @FunctionalInterface
     public interface Markers {
-        /** Completes, on any thread, once every partition has committed the marker. Never fails; cancelling it stops the retries. */
-        CompletableFuture<Void> send(TransactionMarker marker, byte transactionVersion, List<TxnPartition> partitions);
+        /**
+         * Completes, on any thread, with NONE once every partition has committed the marker, or with TRANSACTION_COORDINATOR_FENCED if
+         * the remaining ones know a later coordinator. Never fails; cancelling it stops the retries.
+         */
+        CompletableFuture<ErrorCode> send(TransactionMarker marker, byte transactionVersion, List<TxnPartition> partitions);
     }
 }

@@ -209,7 +209,7 @@ class BrokerCommandsTest {
     }
 
     private static void takeProducerIds(Controllers from, Set<Long> given) {
-        ProducerIdBlockResponse block = from.run(machine -> machine.allocateProducerIds(new ProducerIdBlockRequest(1)));
+        ProducerIdBlockResponse block = from.run(machine -> machine.allocateProducerIds(0));
         assertThat(block.errorCode()).isZero();
         assertThat(block.count()).isEqualTo(1_000);
         for (long id = block.firstId(); id < block.firstId() + block.count(); id++) {
@@ -237,8 +237,9 @@ class BrokerCommandsTest {
         assertThat(given).allMatch(id -> id > 0 && id < 1L << 53);
         controller.run(
                 machine -> new Outcome<>(List.of(RecordType.encode(new ClusterProducerIdsRecord(1L << 48))), null));
+        given.clear();
         takeProducerIds(controller, given);
-        assertThat(given).contains(1L << 48);
+        assertThat(given).allMatch(id -> id >= 1L << 48 && id < (1L << 48) + (1 << 26));
     }
 
     private RegisterBrokerResponse register(RegisterBrokerRequest request) {

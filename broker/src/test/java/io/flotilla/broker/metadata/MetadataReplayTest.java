@@ -123,7 +123,7 @@ class MetadataReplayTest {
                 case 7 ->
                     controller.run(machine ->
                             machine.registerBroker(Controllers.registration(random.nextInt(4), random.nextInt(100))));
-                default -> controller.run(machine -> machine.allocateProducerIds(new ProducerIdBlockRequest(1)));
+                default -> controller.run(machine -> machine.allocateProducerIds(0));
             }
         }
         return controller;

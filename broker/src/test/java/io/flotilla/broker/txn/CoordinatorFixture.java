@@ -42,7 +42,7 @@ abstract class CoordinatorFixture {
     private MachineHost<TransactionMachine> host;
     TestPartition log;
 
-    record Sent(TransactionMarker marker, List<TxnPartition> partitions, CompletableFuture<Void> written) {}
+    record Sent(TransactionMarker marker, List<TxnPartition> partitions, CompletableFuture<ErrorCode> written) {}
 
     @BeforeEach
     void lead() {
@@ -60,8 +60,8 @@ abstract class CoordinatorFixture {
                 loop,
                 () -> CompletableFuture.completedFuture(OptionalLong.of(nextId++)),
                 (marker, version, partitions) -> {
-                    CompletableFuture<Void> written =
-                            holdMarkers ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
+                    CompletableFuture<ErrorCode> written =
+                            holdMarkers ? new CompletableFuture<>() : CompletableFuture.completedFuture(NONE);
                     sent.add(new Sent(marker, partitions, written));
                     return written;
                 },
@@ -85,7 +85,7 @@ abstract class CoordinatorFixture {
     }
 
     void writeMarkers() {
-        lastSent().written().complete(null);
+        lastSent().written().complete(NONE);
         loop.run();
     }
 

@@ -206,6 +206,49 @@ class TransactionMachineTest extends CoordinatorFixture {
         assertThat(init(bumped.producer()).error()).isEqualTo(PRODUCER_FENCED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewProducerNeverContinuesAProducerIdOfAnEarlierCoordinator(boolean v2) {
+        ProducerEpoch old = begin(v2);
+        failOver();
+        ProducerEpoch fresh = init(ProducerEpoch.NONE).producer();
+
+        assertThat(lastSent().marker()).isEqualTo(new TransactionMarker(100, (short) 1, false, 2));
+        assertThat(fresh).isEqualTo(new ProducerEpoch(101, (short) 2));
+        assertThat(add(fresh, A, v2)).isEqualTo(NONE);
+        assertThat(add(old, A, v2)).isEqualTo(PRODUCER_FENCED);
+        assertThat(end(old, true, v2).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(init(old).error()).isEqualTo(PRODUCER_FENCED);
+        assertThat(init(ProducerEpoch.NONE).producer().id()).isEqualTo(fresh.id());
+    }
+
+    @Test
+    void aRunningProducerKeepsItsIdAtTheNextCoordinatorButDoesNotPassItOn() {
+        ProducerEpoch running = begin(true);
+        failOver();
+        running = init(end(running, true, true).producer()).producer();
+
+        assertThat(running.id()).isEqualTo(100);
+        assertThat(init(ProducerEpoch.NONE).producer().id()).isEqualTo(101);
+    }
+
+    @Test
+    void markersPassALaterTermOnlyOnceTheCoordinatorHasProvedThatItLeads() {
+        holdMarkers = true;
+        end(begin(false), true, false);
+        log.holdCommits = true;
+        lastSent().written().complete(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
+        loop.advance(1_000);
+        assertThat(sent).hasSize(1);
+
+        log.holdCommits = false;
+        log.commit();
+        assertThat(lastSent().marker()).isEqualTo(new TransactionMarker(100, (short) 0, true, Integer.MAX_VALUE));
+        assertThat(state()).isEqualTo(TransactionState.PREPARE_COMMIT);
+        writeMarkers();
+        assertThat(state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+    }
+
     @Test
     void aNewProducerAbortsTheOpenTransactionAndFencesTheOldOne() {
         ProducerEpoch old = begin(false);

@@ -107,7 +107,8 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         DECOMMISSIONING(Severity.INFO, "Follow it with `flotilla broker decommission ID --wait`."),
         RESTORED_FROM_SNAPSHOTS(
                 Severity.INFO,
-                "Restart the clients, because new records reuse the lost offsets. The brokers' logs name each partition's offset;"
+                "Transactions between the snapshots may be partial: check your applications' data. Restart the clients that kept"
+                        + " running, because new records reuse the lost offsets. The brokers' logs name each partition's offset;"
                         + " see docs/operate/recovery.md."),
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),

@@ -176,6 +176,6 @@ public final class ControllerComponent implements Component {
                 new RegisterBrokerHandler(leader),
                 new UnregisterBrokerHandler(leader),
                 new UpdateFeaturesHandler(leader),
-                new ProducerIdBlockHandler(leader));
+                new ProducerIdBlockHandler(leader, clock));
     }
 }

@@ -204,7 +204,7 @@ public final class AdminFixture {
         for (Handler<?, ?> handler : List.of(
                 new CreateTopicsHandler(leader, elected, TestQuotas.NONE),
                 new RegisterBrokerHandler(leader),
-                new ProducerIdBlockHandler(leader))) {
+                new ProducerIdBlockHandler(leader, loop))) {
             handlers.put(handler.api(), handler);
         }
         return new ControllerChannel() {

@@ -206,7 +206,7 @@ class MetadataLeaderHandlersTest {
         check(
                 new DeleteTopicsHandler(cluster.leader, TestQuotas.NONE),
                 DeleteTopicsRequest.builder().topicNames(List.of("t")).build());
-        check(new ProducerIdBlockHandler(cluster.leader), new ProducerIdBlockRequest(1));
+        check(new ProducerIdBlockHandler(cluster.leader, cluster.loop), new ProducerIdBlockRequest(1));
         check(
                 new RegisterBrokerHandler(cluster.leader),
                 RegisterBrokerRequest.builder().build());
