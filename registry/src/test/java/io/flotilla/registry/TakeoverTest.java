@@ -62,7 +62,7 @@ class TakeoverTest {
                         .isEqualTo(41);
                 assertThat(cluster.send(0, "POST /subjects/old/versions", Cluster.schema("'long'"))
                                 .id())
-                        .isEqualTo(42);
+                        .isGreaterThan(41);
                 assertThatThrownBy(() -> produce(cluster, key, null)).hasMessageContaining("schema registry");
                 assertThatThrownBy(() -> setPolicy(admin, "compact,delete")).hasMessageContaining("schema registry");
                 assertThatThrownBy(() ->

@@ -34,7 +34,8 @@ final class ProducerIdBlocks {
 
     private ProducerIdBlocks() {}
 
-    static Outcome<ProducerIdBlockResponse> allocate(MetadataState state, int term, long nowMs, RandomGenerator random) {
+    static Outcome<ProducerIdBlockResponse> allocate(
+            MetadataState state, int term, long nowMs, RandomGenerator random) {
         long floor = Math.max(nowMs * IDS_PER_MS, (long) term << TERM_BITS);
         long first = Math.max(state.nextProducerId, floor);
         if (first - floor > MAX_LEAD_MS * IDS_PER_MS) {

@@ -50,7 +50,12 @@ final class Completions {
         Outcome<Void> complete(String transactionalId, boolean awaited);
     }
 
-    Completions(int term, Timers timers, TransactionServices services, Recorder recorder, Function<String, Outcome<?>> rewrite) {
+    Completions(
+            int term,
+            Timers timers,
+            TransactionServices services,
+            Recorder recorder,
+            Function<String, Outcome<?>> rewrite) {
         this.term = term;
         this.timers = timers;
         this.services = services;
@@ -81,10 +86,15 @@ final class Completions {
     @SuppressWarnings("FutureReturnValueIgnored") // Fails only when cancelled.
     private void sendMarkers(String transactionalId, Transaction prepared, int coordinatorEpoch) {
         TransactionMarker marker = new TransactionMarker(
-                prepared.producerId(), prepared.epoch(), prepared.state() == TransactionState.PREPARE_COMMIT, coordinatorEpoch);
-        CompletableFuture<ErrorCode> written = services.markers().send(marker, prepared.version(), prepared.partitions());
+                prepared.producerId(),
+                prepared.epoch(),
+                prepared.state() == TransactionState.PREPARE_COMMIT,
+                coordinatorEpoch);
+        CompletableFuture<ErrorCode> written =
+                services.markers().send(marker, prepared.version(), prepared.partitions());
         sending.put(transactionalId, written);
-        written.thenAccept(error -> timers.execute(() -> error == ErrorCode.NONE ? complete(transactionalId) : overrule(transactionalId, prepared)));
+        written.thenAccept(error -> timers.execute(
+                () -> error == ErrorCode.NONE ? complete(transactionalId) : overrule(transactionalId, prepared)));
     }
 
     /**

@@ -35,6 +35,7 @@ public record TransactionServices(
          * Completes, on any thread, with NONE once every partition has committed the marker, or with TRANSACTION_COORDINATOR_FENCED if
          * the remaining ones know a later coordinator. Never fails; cancelling it stops the retries.
          */
-        CompletableFuture<ErrorCode> send(TransactionMarker marker, byte transactionVersion, List<TxnPartition> partitions);
+        CompletableFuture<ErrorCode> send(
+                TransactionMarker marker, byte transactionVersion, List<TxnPartition> partitions);
     }
 }

@@ -10,7 +10,6 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterPartitionReassignmentsRequest;
 import io.flotilla.wire.message.ClusterProducerIdsRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
-import io.flotilla.wire.message.ProducerIdBlockRequest;
 import io.flotilla.wire.message.ProducerIdBlockResponse;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.message.RegisterBrokerResponse;

@@ -42,11 +42,13 @@ class ProducerIdBlocksTest {
 
     @Test
     void idsStayExactInJsonForThisCentury() {
-        assertThat(allocate(1, Instant.parse("2100-01-01T00:00:00Z").toEpochMilli())).isLessThan(1L << 53);
+        assertThat(allocate(1, Instant.parse("2100-01-01T00:00:00Z").toEpochMilli()))
+                .isLessThan(1L << 53);
     }
 
     private long allocate(int term, long nowMs) {
-        long first = ProducerIdBlocks.allocate(state, term, nowMs, random).response().firstId();
+        long first =
+                ProducerIdBlocks.allocate(state, term, nowMs, random).response().firstId();
         state.nextProducerId = first + ProducerIdBlocks.BLOCK;
         return first;
     }

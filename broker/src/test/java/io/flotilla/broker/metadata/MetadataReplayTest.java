@@ -10,7 +10,6 @@ import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.DeleteTopicsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
-import io.flotilla.wire.message.ProducerIdBlockRequest;
 import io.flotilla.wire.record.Record;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

@@ -40,6 +40,6 @@ final class SchemaFixture {
                         .get("id")
                         .asInt())
                 .isEqualTo(2);
-        assertThat(registry.register("new", "New").orFail().get("id").asInt()).isEqualTo(4);
+        assertThat(registry.register("new", "New").orFail().get("id").asInt()).isGreaterThan(3);
     }
 }

@@ -28,12 +28,19 @@ public final class Follower {
      *
      * @param location null if the topic does not exist
      */
-    record Position(RegistryState state, Topic.@Nullable Location location, long endOffset, int maxBatchBytes) {}
+    record Position(RegistryState state, Topic.@Nullable Location location, long endOffset, int maxBatchBytes) {
+        boolean isIn(Topic.Location topic) {
+            return location != null && location.id().equals(topic.id());
+        }
+    }
 
     private record Caller(CompletableFuture<Position> result, long deadline) {}
 
     private final Topic topic;
     private final StoreThread thread;
+    private final long startedMs;
+
+    private @Nullable RegistryState inherited;
 
     /** Null until the first load is complete. Never holds a part of a load. */
     private volatile @Nullable Position current;
@@ -46,6 +53,13 @@ public final class Follower {
     public Follower(Topic topic, StoreThread thread) {
         this.topic = topic;
         this.thread = thread;
+        this.startedMs = thread.clock().millis();
+    }
+
+    /** The state that this broker found after its start or after the log lost records; otherwise null. Call on the store's thread. */
+    @Nullable
+    RegistryState inherited() {
+        return inherited;
     }
 
     /** The newest state here, which may lack the latest changes; null until it is loaded. */
@@ -121,9 +135,7 @@ public final class Follower {
             return completedFuture(new Position(RegistryState.EMPTY, null, 0, Integer.MAX_VALUE));
         }
         Position known = current;
-        boolean continues = known != null
-                && known.location() != null
-                && known.location().id().equals(found.get().id());
+        boolean continues = known != null && known.isIn(found.get());
         return new Pass(found.get(), continues ? known : null).next();
     }
 
@@ -140,6 +152,7 @@ public final class Follower {
         private final long start;
 
         private long records;
+        private boolean hasRecordsBeforeStart;
 
         /** The log's end at the first response; -1 before it. */
         private long end = -1;
@@ -170,13 +183,20 @@ public final class Follower {
             if (start > 0 && (records != replay.next() - start || end < start)) {
                 return new Pass(location, null).next();
             }
-            return replay.next() < end
-                    ? next()
-                    : completedFuture(new Position(builder.build(), location, replay.next(), response.maxBatchBytes()));
+            if (replay.next() < end) {
+                return next();
+            }
+            RegistryState state = builder.build();
+            Position known = current;
+            if (known == null ? hasRecordsBeforeStart : known.isIn(location) && end < known.endOffset()) {
+                inherited = state;
+            }
+            return completedFuture(new Position(state, location, replay.next(), response.maxBatchBytes()));
         }
 
         private void apply(Record record) {
             records++;
+            hasRecordsBeforeStart |= record.timestamp() < startedMs;
             builder.apply(
                     record.key() == null ? new byte[0] : ByteBufUtil.getBytes(record.key()),
                     record.value() == null ? null : ByteBufUtil.getBytes(record.value()),

@@ -7,7 +7,6 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.registry.state.Edit;
 import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryException.Code;
-import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.state.StateBuilder;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AppendStateLogResponse;
@@ -45,9 +44,8 @@ public final class Writer {
             this.deadline = deadline;
         }
 
-        List<MachineRecord> decide(RegistryState state) {
+        List<MachineRecord> decide(Edit edit) {
             try {
-                Edit edit = new Edit(state);
                 R response = change.apply(edit);
                 answer = () -> result.complete(response);
                 return edit.records();
@@ -163,7 +161,8 @@ public final class Writer {
         List<Job<?>> decided = new ArrayList<>();
         long space = (long) position.maxBatchBytes() - BATCH_HEADER_BYTES;
         for (Job<?> job : jobs) {
-            List<MachineRecord> records = job.decide(state.build());
+            List<MachineRecord> records = job.decide(
+                    new Edit(state.build(), follower.inherited(), thread.clock().millis()));
             long bytes =
                     records.stream().mapToLong(MachineRecord::maxSizeInBatch).sum();
             if (bytes <= space) {

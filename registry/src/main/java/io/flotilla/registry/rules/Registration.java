@@ -104,7 +104,7 @@ public final class Registration {
         if (!candidate.holdsIn(state)) {
             return Optional.empty();
         }
-        Version version = id == UNSET ? registered(state) : imported(state);
+        Version version = id == UNSET ? registered(edit) : imported(state);
         Version existing = state.version(version.key());
         if (existing != null
                 && (existing.id() != version.id() || !existing.content().equals(version.content()))) {
@@ -121,7 +121,8 @@ public final class Registration {
         return Optional.of(version);
     }
 
-    private Version registered(RegistryState state) {
+    private Version registered(Edit edit) {
+        RegistryState state = edit.state();
         String context = candidate.subject().context();
         int next = nextNumber(state);
         if (number != UNSET && number != next) {
@@ -131,7 +132,9 @@ public final class Registration {
                 .flatMap(state::withContent)
                 .filter(version -> version.subject().context().equals(context))
                 .findFirst();
-        return twin.isPresent() ? like(twin.get(), next) : fresh(state, after(state.highestId(context), "id"), next);
+        return twin.isPresent()
+                ? like(twin.get(), next)
+                : fresh(state, after(edit.highestPossibleId(context), "id"), next);
     }
 
     private Version imported(RegistryState state) {

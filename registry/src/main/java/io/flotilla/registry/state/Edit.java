@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the records of one change to a state, in the format that other registries read too. Not thread-safe. */
 public final class Edit {
@@ -17,8 +18,25 @@ public final class Edit {
     private final RegistryState state;
     private final List<MachineRecord> records = new ArrayList<>();
 
+    private final @Nullable RegistryState inherited;
+    private final long nowMs;
+
+    /** Starts a change to a state that has lost no ids. */
     public Edit(RegistryState state) {
+        this(state, null, 0);
+    }
+
+    /** Starts a change; {@code inherited} is an earlier state that may have come from a snapshot, or null. */
+    public Edit(RegistryState state, @Nullable RegistryState inherited, long nowMs) {
         this.state = state;
+        this.inherited = inherited;
+        this.nowMs = nowMs;
+    }
+
+    /** Returns the highest id that the context may have given, including those that a restore has lost. */
+    public int highestPossibleId(String context) {
+        int highest = state.highestId(context);
+        return inherited != null && inherited.highestId(context) == highest ? IdFloor.above(highest, nowMs) : highest;
     }
 
     /** The state before this change. */

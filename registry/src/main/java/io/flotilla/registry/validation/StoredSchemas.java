@@ -2,6 +2,7 @@ package io.flotilla.registry.validation;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.registry.rules.ParsedSchemas;
+import io.flotilla.registry.state.IdFloor;
 import io.flotilla.registry.state.RegistryException;
 import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.state.Subject;
@@ -26,7 +27,7 @@ public final class StoredSchemas implements SchemaFinder {
     /** A link copies a topic and its schemas independently, so a record can arrive this long before its schema. */
     static final long MIRROR_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** Registries count ids up. One further ahead is rather a value that starts with a zero byte, and is not worth a wait. */
+    /** Registries count ids up, or skip to the clock. One further ahead is rather a value that starts with a zero byte, and is not worth a wait. */
     private static final int MAX_IDS_AHEAD = 200_000;
 
     /** Bounds the memory, and the delay that a topic of random ids can cause. */
@@ -109,7 +110,9 @@ public final class StoredSchemas implements SchemaFinder {
     private boolean mayStillArrive(RegistryState state, SchemaId id) {
         long ahead =
                 id instanceof SchemaId.Id number ? (long) number.id() - state.highestId(Subject.DEFAULT_CONTEXT) : 1;
-        if (!state.isMirrored() || ahead <= 0 || ahead > MAX_IDS_AHEAD) {
+        boolean followsClock =
+                id instanceof SchemaId.Id number && Math.abs(number.id() - IdFloor.at(clock.millis())) <= MAX_IDS_AHEAD;
+        if (!state.isMirrored() || ahead <= 0 || (ahead > MAX_IDS_AHEAD && !followsClock)) {
             return false;
         }
         if (awaitedSinceNanos.size() < MAX_AWAITED_IDS) {

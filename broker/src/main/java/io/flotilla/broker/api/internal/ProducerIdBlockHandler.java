@@ -1,11 +1,10 @@
 package io.flotilla.broker.api.internal;
 
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
-import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.security.acl.Operation;
-import io.flotilla.broker.env.Clock;
 import io.flotilla.wire.message.ProducerIdBlockRequest;
 import io.flotilla.wire.message.ProducerIdBlockResponse;
 
