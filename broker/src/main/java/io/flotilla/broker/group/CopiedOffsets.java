@@ -88,7 +88,9 @@ final class CopiedOffsets {
                         clock.millis(),
                         CommittedOffset.NO_EXPIRY,
                         topic.id(),
-                        round);
+                        round,
+                        0,
+                        0);
                 records.add(GroupRecords.offset(source.groupId(), topic.name(), each.partition(), offset));
             }
         }

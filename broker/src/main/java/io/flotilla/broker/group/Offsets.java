@@ -108,7 +108,7 @@ final class Offsets {
             TopicPartition partition = each.partition();
             long origin = CommittedOffset.origin(0, copied.handover(stored, partition));
             CommittedOffset offset = new CommittedOffset(
-                    each.offset(), each.leaderEpoch(), metadata, now, expiry, partition.topicId(), origin);
+                    each.offset(), each.leaderEpoch(), metadata, now, expiry, partition.topicId(), origin, 0, 0);
             long replaced = liveSeek ? pauses.replacedBy(stored, each) : LiveSeek.NONE;
             records.add(
                     GroupRecords.offset(command.groupId(), partition.topic(), partition.partition(), offset, replaced));
@@ -264,7 +264,10 @@ final class Offsets {
                         topic,
                         partitions.entrySet().stream()
                                 .map(each -> new DescribeGroupHistoryResponse.Partition(
-                                        each.getKey(), each.getValue().commitTimestamp()))
+                                        each.getKey(),
+                                        each.getValue().commitTimestamp(),
+                                        each.getValue().advance(),
+                                        each.getValue().intervalMs()))
                                 .toList()));
             }
         });

@@ -90,6 +90,21 @@ class RebalanceHistoryTest {
     }
 
     @Test
+    void showsTheDistanceBetweenTwoCommitsAndIgnoresADuplicate() {
+        Client client = member();
+        client.commit("t", 100);
+        bed.loop.advance(2_000);
+        client.commit("t", 600);
+        client.commit("t", 600);
+        assertThat(history().commits().get(0).partitions())
+                .containsExactly(new DescribeGroupHistoryResponse.Partition(0, bed.loop.millis(), 500, 2_000));
+
+        bed.loop.advance(2_000);
+        client.commit("t", 600);
+        assertThat(history().commits().get(0).partitions().get(0).advance()).isZero();
+    }
+
+    @Test
     void aNewCoordinatorSaysSinceWhenItWatches() {
         member();
         bed.failOver();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * @param rebalances the last ten, oldest first
  * @param emptySinceMs when the last member left; 0 if the group has members, or never had any
  * @param commitIntervalMs between the last two commits of one partition; 0 if unknown
- * @param commitsMs each partition's last commit, which may have repeated the offset
+ * @param commits each partition's last commit, which may have repeated the offset
  */
 @NullMarked
 public record GroupHistory(
@@ -34,7 +34,12 @@ public record GroupHistory(
         List<Rebalance> rebalances,
         long emptySinceMs,
         long commitIntervalMs,
-        Map<TopicPartition, Long> commitsMs) {
+        Map<TopicPartition, Commit> commits) {
+    /** A commit that moved the offset forward by {@code advance}, {@code intervalMs} after the previous one. Unknown figures are 0. */
+    public record Commit(long timeMs, long advance, long intervalMs) {
+        public static final Commit UNKNOWN = new Commit(0, 0, 0);
+    }
+
     /**
      * One rebalance. Its texts are users' text.
      *
@@ -96,9 +101,11 @@ public record GroupHistory(
     }
 
     private static GroupHistory of(DescribeGroupHistoryResponse response) {
-        Map<TopicPartition, Long> commits = new HashMap<>();
+        Map<TopicPartition, Commit> commits = new HashMap<>();
         response.commits().forEach(topic -> topic.partitions()
-                .forEach(each -> commits.put(new TopicPartition(topic.name(), each.partition()), each.timeMs())));
+                .forEach(each -> commits.put(
+                        new TopicPartition(topic.name(), each.partition()),
+                        new Commit(each.timeMs(), each.advance(), each.intervalMs()))));
         List<Rebalance> rebalances = response.rebalances().stream()
                 .map(each -> new Rebalance(
                         each.timeMs(),
@@ -123,7 +130,7 @@ public record GroupHistory(
 
     /** Returns the time of the group's last commit; 0 if it has none. */
     public long lastCommitMs() {
-        return commitsMs.values().stream().reduce(0L, Long::max);
+        return commits.values().stream().map(Commit::timeMs).reduce(0L, Long::max);
     }
 
     public Optional<Rebalance> last() {

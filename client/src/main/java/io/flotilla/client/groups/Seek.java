@@ -97,23 +97,30 @@ public final class Seek {
     }
 
     /**
-     * Previews the records that the group skips. Reading records again is harmless, and so is a first offset.
+     * Previews the records that the group skips. Reading records again is harmless, and so is a new group's first offset.
      *
      * @param live whether the seek pauses the members
      */
     public Preview preview(boolean live) {
         Map<TopicPartition, Long> starts = new Offsets(client).at(targets.keySet(), new Position.Start());
         SortedMap<String, Long> skipped = new TreeMap<>();
-        for (Step step : steps()) {
+        SortedSet<String> uncommitted = new TreeSet<>();
+        boolean isNew = group.protocol().isEmpty() && group.partitions().isEmpty();
+        for (Step step : isNew ? List.<Step>of() : steps()) {
             Long offset = step.offset();
-            long next = offset == null ? step.newOffset() : Math.max(offset, starts.getOrDefault(step.partition(), 0L));
+            // Without a commit, the group may have yet to process the partition's first record.
+            long next = Math.max(offset == null ? 0 : offset, starts.getOrDefault(step.partition(), 0L));
             if (next < step.newOffset()) {
                 skipped.merge(step.partition().topic(), step.newOffset() - next, Long::sum);
+                if (offset == null) {
+                    uncommitted.add(step.partition().topic());
+                }
             }
         }
         List<Preview> parts = new ArrayList<>();
-        skipped.forEach((topic, records) -> parts.add(
-                Preview.of("Group " + group.id() + " skips " + Preview.records(records) + " of topic " + topic + ".")));
+        skipped.forEach((topic, records) ->
+                parts.add(Preview.of("Group " + group.id() + (uncommitted.contains(topic) ? " may skip " : " skips ")
+                        + Preview.records(records) + " of topic " + topic + ".")));
         if (live) {
             missingOffsets().map(Preview::of).ifPresent(parts::add);
         }

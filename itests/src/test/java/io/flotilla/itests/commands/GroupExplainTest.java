@@ -185,9 +185,10 @@ final class GroupExplainTest {
                         work(200);
                     }
                 }));
-        JsonNode cause = story.expect("stuck", "stuck-0 is stuck at offset 1", "stuck (127.0.0.1) reads it");
-        assertThat(cli.out(command(cause, 0))).isEqualTo("bad\n");
-        cli.out(command(cause, 1));
+        JsonNode cause = story.expect("stuck", "stuck-0 may be stuck", "past offset 1", "stuck (127.0.0.1) reads it");
+        assertThat(cli.out(command(cause, 0))).isEqualTo("bad\nnext\n");
+        assertThat(cause.get("next")).hasSize(1);
+        cli.out("group seek stuck --live --topic stuck --partition 0 --to-offset 2");
         Await.until(
                 PATIENCE,
                 () -> "it keeps up",

@@ -171,6 +171,7 @@ final class TutorialTest {
                 shell.descendants().forEach(ProcessHandle::destroy);
             }
         }
+        assertThat(home.resolve("stuck-consumer.log")).content().contains("handling orders-1 at offset 2");
         Await.until("the consumer has left", () -> run("bin/flotilla group describe shipping")
                 .contains("members 0"));
         assertThat(run(step.commands(3))).endsWith("\nflag\n");

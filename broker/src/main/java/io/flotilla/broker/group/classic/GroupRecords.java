@@ -119,7 +119,9 @@ public final class GroupRecords {
                 value.commitTimestamp(),
                 value.expireTimestamp(),
                 value.topicId(),
-                CommittedOffset.origin(value.copyRound(), value.handover()));
+                CommittedOffset.origin(value.copyRound(), value.handover()),
+                0,
+                0);
     }
 
     /** The group in a record's value, as it is after a change of leader: stable if it has members. */

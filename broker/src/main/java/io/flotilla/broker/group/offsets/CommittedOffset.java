@@ -13,6 +13,8 @@ import java.util.UUID;
  * @param topicId {@link TopicPartition#NO_TOPIC_ID} when it was written without one
  * @param origin if positive, the {@link #copyRound}; otherwise the complement of the {@link #handover}. No offset has both, and one field
  *     for the two saves heap in each of millions of offsets.
+ * @param advance how far it lies beyond the partition's previous commit; only in memory
+ * @param intervalMs since that commit; 0 if unknown; only in memory
  */
 public record CommittedOffset(
         long offset,
@@ -21,14 +23,19 @@ public record CommittedOffset(
         long commitTimestamp,
         long expireTimestamp,
         UUID topicId,
-        long origin) {
+        long origin,
+        int advance,
+        int intervalMs) {
     /** An offset that a client committed. */
     public CommittedOffset(
             long offset, int leaderEpoch, String metadata, long commitTimestamp, long expireTimestamp, UUID topicId) {
-        this(offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, 0);
+        this(offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, 0, 0, 0);
     }
 
-    private static final int OWN_BYTES = 96;
+    private static final int OWN_BYTES = 104;
+
+    /** An application that commits beside its client's auto-commit sends each offset twice within this time. That counts as one commit. */
+    private static final long DUPLICATE_MS = 1_000;
 
     /** Stands for "no time of its own". */
     public static final long NO_EXPIRY = -1;
@@ -44,8 +51,11 @@ public record CommittedOffset(
         return OWN_BYTES + (metadata.isEmpty() ? 0 : HeapSize.of(metadata));
     }
 
-    /** Returns an equal offset that shares its topic id with a sibling, and has no empty string of its own. That saves over a third. */
-    CommittedOffset sharingWith(CommittedOffset sibling) {
+    /** Returns this offset with its distance from the previous one, which may be null. Sharing objects with a sibling saves a third of its heap. */
+    CommittedOffset after(CommittedOffset previous, CommittedOffset sibling) {
+        int moved = previous == null ? 0 : distance(previous.offset, offset);
+        int elapsedMs = previous == null ? 0 : distance(previous.commitTimestamp, commitTimestamp);
+        boolean duplicate = previous != null && previous.offset == offset && elapsedMs < DUPLICATE_MS;
         return new CommittedOffset(
                 offset,
                 leaderEpoch,
@@ -53,7 +63,13 @@ public record CommittedOffset(
                 commitTimestamp,
                 expireTimestamp,
                 topicId.equals(sibling.topicId) ? sibling.topicId : topicId,
-                origin);
+                origin,
+                duplicate ? previous.advance : moved,
+                duplicate ? previous.intervalMs : elapsedMs);
+    }
+
+    private static int distance(long from, long to) {
+        return (int) Math.max(0, Math.min(Integer.MAX_VALUE, to - from));
     }
 
     /** Whether a mirror link wrote it. */

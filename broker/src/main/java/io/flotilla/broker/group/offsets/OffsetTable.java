@@ -60,8 +60,9 @@ public final class OffsetTable {
         lastCommitMs = Math.max(lastCommitMs, offset.commitTimestamp());
         SortedMap<Integer, CommittedOffset> partitions = topics.computeIfAbsent(topic, name -> new TreeMap<>());
         CommittedOffset sibling = partitions.isEmpty() ? offset : partitions.get(partitions.firstKey());
-        CommittedOffset before = partitions.put(partition, offset.sharingWith(sibling));
-        commitIntervalMs = before == null ? 0 : Math.max(0, offset.commitTimestamp() - before.commitTimestamp());
+        CommittedOffset stored = offset.after(partitions.get(partition), sibling);
+        partitions.put(partition, stored);
+        commitIntervalMs = stored.intervalMs();
         return growth;
     }
 

@@ -70,14 +70,12 @@ final class CauseBuilder {
         return this;
     }
 
-    /** Adds the command that prints the first record which the group has yet to read. */
-    CauseBuilder seeRecord(Track track) {
+    /** Points to the application's log, and adds the command that prints the first uncommitted records. */
+    CauseBuilder seeLog(Track track) {
         TopicPartition partition = track.partition();
-        return step(
-                "See the record",
-                "consume",
-                partition.topic(),
-                "--partition " + partition.partition() + " --offset " + track.position() + " -n 1");
+        String options = "--partition " + partition.partition() + " --offset " + track.earliestPending();
+        return say("Only the application's log can tell whether it fails, and on which record.")
+                .step("See what waits", "consume", partition.topic(), options, "-n 10 --until-end");
     }
 
     Cause build() {

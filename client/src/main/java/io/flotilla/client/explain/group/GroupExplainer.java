@@ -69,6 +69,7 @@ final class GroupExplainer {
         }
         return new GroupExplanation(
                 verdict(outlook),
+                outlook.words(),
                 List.copyOf(causes),
                 List.copyOf(notes),
                 outlook.equals(Outlook.KEEPS_UP) && !awaitsElection,
@@ -187,9 +188,9 @@ final class GroupExplainer {
                 .filter(track -> group.type() != GroupType.SHARE && track.advances() == 0)
                 .filter(track -> track.ageMs() > 2 * churn.periodMs())
                 .max(Comparator.comparingLong(Track::ageMs));
-        suspect.ifPresent(track -> cause.say("The oldest unread record is at offset " + track.position() + " of "
-                        + track.partition() + "; if that stays so, the record may be the cause.")
-                .seeRecord(track));
+        suspect.ifPresent(
+                track -> cause.say("Records wait in " + track.partition() + ": " + Stalls.standstill(track) + ".")
+                        .seeLog(track));
         causes.add(cause.step("See the members", "group describe", group.id(), "--members")
                 .build());
         return Outlook.of("keeps rebalancing");
@@ -205,13 +206,10 @@ final class GroupExplainer {
         if (group.lacksEnds()) {
             return Outlook.of("has partitions whose leaders did not answer");
         }
-        if (group.lag() == null) {
-            return Outlook.of(
-                    group.partitions().isEmpty()
-                            ? "has neither offsets nor assigned partitions"
-                            : "has an unknown lag");
+        if (group.partitions().isEmpty()) {
+            return Outlook.of("has neither offsets nor assigned partitions");
         }
-        return Outlook.KEEPS_UP;
+        return group.lacksLags() ? Outlook.of("has partitions whose lag is unknown") : Outlook.KEEPS_UP;
     }
 
     private Outlook reading(List<Track> tracks) {
@@ -245,7 +243,7 @@ final class GroupExplainer {
                 free.removeIf(track -> stalled.contains(track.partition()));
             }
         }
-        Pace pace = new Pace(samples.last(), free);
+        Pace pace = new Pace(group, free);
         boolean stalled = causes.stream().anyMatch(cause -> cause.kind() != Kind.THROTTLED);
         if (causes.stream().noneMatch(cause -> cause.kind() == Kind.THROTTLED)) {
             causes.addAll(pace.causes(conditions.retentionMs()));
@@ -254,18 +252,22 @@ final class GroupExplainer {
     }
 
     private Outlook outlook(Pace pace, boolean stalled, List<Track> tracks) {
-        if (!stalled && pace.isMeasured() && pace.catchesUpInMs().isPresent()) {
+        if (!stalled && pace.catchesUpInMs().isPresent()) {
             return Outlook.of("catches up in about " + time(pace.catchesUpInMs().get()));
         }
         if (!causes.isEmpty()) {
-            return Outlook.of("is not catching up");
+            boolean unsure =
+                    group.type() != GroupType.SHARE && causes.stream().allMatch(cause -> cause.kind() == Kind.STUCK);
+            return Outlook.of(unsure ? "may be stuck" : "is not catching up");
         }
         if (tracks.stream().allMatch(Track::keepsUp)) {
             return caughtUp();
         }
-        notes.add("It committed too rarely in " + time(samples.spanMs())
-                + " to show its pace. Many consumers do; ask again in a minute.");
-        return Outlook.of("shows no sign of trouble yet");
+        if (tracks.stream()
+                .allMatch(track -> track.keepsUp() || (track.last().onSchedule() && !track.wasBehindAtCommit()))) {
+            return Outlook.of("kept up until its last commit");
+        }
+        return Outlook.of("has not committed often enough to show its pace");
     }
 
     /** Without a commit, the lag is unknown. But a transaction at the log's start holds back every reader. */

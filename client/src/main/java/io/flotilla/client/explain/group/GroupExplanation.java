@@ -8,13 +8,14 @@ import org.jspecify.annotations.Nullable;
  * Whether a group keeps up, and why not. Its texts contain users' text.
  *
  * @param verdict one sentence
+ * @param outlook the end of the verdict, such as {@code keeps up}
  * @param causes the most important first; none if the group is healthy, or the evidence is too weak
  * @param notes what else to know, and what could not be checked
  * @param keepsUp whether the group is known to be healthy
  * @param isFinal false if further samples may show a cause
  */
 public record GroupExplanation(
-        String verdict, List<Cause> causes, List<String> notes, boolean keepsUp, boolean isFinal) {
+        String verdict, String outlook, List<Cause> causes, List<String> notes, boolean keepsUp, boolean isFinal) {
     /** The kinds of cause, the most important first. JSON has their names in lower case. */
     public enum Kind {
         PAUSED,
@@ -40,7 +41,7 @@ public record GroupExplanation(
     /**
      * A command to run next.
      *
-     * @param purpose such as {@code See the record}
+     * @param purpose such as {@code See what waits}
      * @param command quoted for a POSIX shell
      */
     public record Step(String purpose, String command) {}

@@ -103,7 +103,7 @@ public final class GroupObserver {
                 new GroupPause(client, group.id()).isInForce(),
                 leaderless(group),
                 samples.isComplete() ? transactions(samples, behind) : List.of(),
-                throttles(group, topics),
+                group.members().isEmpty() ? List.of() : throttles(group, topics),
                 retentionMs(topics),
                 shared ? BlockedQueue.of(client, group.id()) : List.of(),
                 shared ? Backlog.of(client, group.id()) : Backlog.UNKNOWN,

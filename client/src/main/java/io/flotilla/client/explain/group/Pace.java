@@ -6,7 +6,6 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.explain.group.GroupExplanation.Cause;
 import io.flotilla.client.explain.group.GroupExplanation.Kind;
 import io.flotilla.client.groups.Group;
-import io.flotilla.client.groups.GroupHistory;
 import io.flotilla.client.groups.GroupType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,8 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Compares how fast a group reads with how fast records arrive, in the partitions where it works but stays behind. */
 final class Pace {
@@ -23,62 +24,106 @@ final class Pace {
     private static final long SOON_MS = 60_000;
 
     private final Group group;
-    private final @Nullable GroupHistory history;
     private final List<Track> tracks;
     private final List<Track> behind;
-    private final double readRate;
-    private final double writeRate;
+
+    /** One for each member that is behind, because one member's gain does not make up for another's loss. */
+    private final List<Load> loads;
+
+    /** Partitions that share a reader. Rates are in records per second. */
+    private record Load(List<Track> tracks) {
+        double sum(ToDoubleFunction<Track> figure) {
+            return tracks.stream().mapToDouble(figure).sum();
+        }
+
+        /** Whether commits show that the reader works and stays behind. A rare commit does not, if the next may cover the rest. */
+        boolean isMeasured() {
+            return tracks.stream().anyMatch(track -> track.advances() > 1)
+                    || (tracks.stream().anyMatch(track -> track.advancesRarely() && track.wasBehindAtCommit())
+                            && sum(Track::lagAtCommit)
+                                    > sum(track -> track.last().commit().advance()));
+        }
+
+        /** Infinite if it does not gain. */
+        double catchesUpInMs() {
+            return 1000 * sum(Track::lag) / Math.max(0, sum(Track::readRate) - sum(Track::writeRate));
+        }
+
+        String rates() {
+            return " reads " + rate(sum(Track::readRate)) + " records a second, while " + rate(sum(Track::writeRate))
+                    + " arrive";
+        }
+
+        /** The first unread record ages by the part of each second's records that the reader does not read. */
+        Stream<Long> overtakenInMs(Map<String, Long> retentionMs) {
+            double aging = 1 - sum(Track::readRate) / sum(Track::writeRate);
+            return tracks.stream().flatMap(track -> Stream.ofNullable(
+                            retentionMs.get(track.partition().topic()))
+                    .filter(limitMs -> aging > 0)
+                    .map(limitMs -> (long) (Math.max(0, limitMs - track.ageMs()) / aging)));
+        }
+    }
 
     /** @param tracks those that the group reads, except where it has stalled */
-    Pace(Samples.Sample last, List<Track> tracks) {
-        this.group = last.group();
-        this.history = last.history();
+    Pace(Group group, List<Track> tracks) {
+        this.group = group;
         this.tracks = tracks;
         this.behind = tracks.stream().filter(track -> !track.keepsUp()).toList();
-        this.readRate = tracks.stream().mapToDouble(Track::readRate).sum();
-        this.writeRate = tracks.stream().mapToDouble(Track::writeRate).sum();
+        this.loads = behind.stream()
+                .collect(Collectors.groupingBy(track -> group.type() == GroupType.SHARE ? "" : track.memberId()))
+                .values()
+                .stream()
+                .map(Load::new)
+                .toList();
     }
 
-    /** Whether commits show that the group works and stays behind. One commit does not, if the next may cover the rest. */
-    boolean isMeasured() {
-        long intervalMs = history == null || history.commitIntervalMs() == 0 ? SOON_MS : history.commitIntervalMs();
-        return behind.stream()
-                .anyMatch(track -> track.advances() > 1
-                        || (track.advances() == 1 && track.ageMs() > intervalMs + 2 * Samples.WINDOW_MS));
+    private Optional<Load> slowest() {
+        return loads.stream().filter(Load::isMeasured).max(Comparator.comparingDouble(Load::catchesUpInMs));
     }
 
-    /** Returns when the group will have caught up at this pace; empty if never. */
+    /** Returns when the last member will have caught up; empty if never, or if one with a backlog has not shown its pace. */
     Optional<Long> catchesUpInMs() {
-        double gain = behind.stream()
-                .mapToDouble(track -> track.readRate() - track.writeRate())
-                .sum();
-        long lag = behind.stream().mapToLong(Track::lag).sum();
-        return gain > 0 ? Optional.of((long) (1000 * lag / gain)) : Optional.empty();
+        boolean known = loads.stream()
+                .allMatch(load -> load.isMeasured()
+                        || load.tracks().stream()
+                                .allMatch(track -> track.last().onSchedule() && !track.wasBehindAtCommit()));
+        return slowest()
+                .map(Load::catchesUpInMs)
+                .filter(millis -> known && Double.isFinite(millis))
+                .map(Double::longValue);
     }
 
     /** Returns a skew, if there is one, and then the slowness itself. */
     List<Cause> causes(Map<String, Long> retentionMs) {
-        if (!isMeasured() || catchesUpInMs().filter(millis -> millis < SOON_MS).isPresent()) {
+        Load slowest = slowest().orElse(null);
+        if (slowest == null || slowest.catchesUpInMs() < SOON_MS) {
             return List.of();
         }
         List<Cause> causes = new ArrayList<>();
         Optional<Cause> skew = skew();
         skew.ifPresent(causes::add);
-        CauseBuilder slow = new CauseBuilder(Kind.SLOW)
-                .say("It reads " + rate(readRate) + " records a second, while " + rate(writeRate) + " arrive.");
+        Load all = new Load(tracks);
+        CauseBuilder slow = new CauseBuilder(Kind.SLOW).say("It" + all.rates() + ".");
+        if (group.type() != GroupType.SHARE && group.members().size() > 1) {
+            slowest.tracks()
+                    .get(0)
+                    .member()
+                    .ifPresent(member -> slow.say(member.name() + slowest.rates() + " where it is behind."));
+        }
         if (skew.isEmpty()) {
             slow.say(scaling());
         }
-        Optional<Long> overtakenInMs = behind.stream()
-                .flatMap(track -> overtakenInMs(track, retentionMs).stream())
+        Optional<Long> overtakenInMs = loads.stream()
+                .filter(Load::isMeasured)
+                .flatMap(load -> load.overtakenInMs(retentionMs))
                 .min(Comparator.naturalOrder());
         overtakenInMs.ifPresent(millis -> slow.say(
                 millis > 0
                         ? "At this pace, retention starts to delete unread records in about " + time(millis) + "."
                         : "Retention may delete its unread records at any moment."));
         causes.add(slow.step("See who reads what", "group describe", group.id())
-                .detail("readPerSecond", Math.round(readRate))
-                .detail("writtenPerSecond", Math.round(writeRate))
+                .detail("readPerSecond", Math.round(all.sum(Track::readRate)))
+                .detail("writtenPerSecond", Math.round(all.sum(Track::writeRate)))
                 .detail("moreMembersHelp", skew.isEmpty() && canScale())
                 .detail("retentionOvertakesInMs", overtakenInMs.orElse(null))
                 .build());
@@ -118,11 +163,7 @@ final class Pace {
     }
 
     private boolean canScale() {
-        long readers = behind.stream()
-                .map(track -> track.member().map(Group.Member::id))
-                .distinct()
-                .count();
-        return group.type() == GroupType.SHARE || readers < behind.size();
+        return group.type() == GroupType.SHARE || loads.size() < behind.size();
     }
 
     private String scaling() {
@@ -133,15 +174,6 @@ final class Pace {
                 ? "More members can help: it has %d for %s."
                         .formatted(group.members().size(), Amounts.count(tracks.size(), "partition"))
                 : "More members would not help, because no member has two partitions that are behind. Speed up the consumer, or add partitions.";
-    }
-
-    /** The first unread record ages by the part of each second's records that the group does not read. */
-    private Optional<Long> overtakenInMs(Track track, Map<String, Long> retentionMs) {
-        Long limitMs = retentionMs.get(track.partition().topic());
-        if (limitMs == null || readRate >= writeRate) {
-            return Optional.empty();
-        }
-        return Optional.of((long) (Math.max(0, limitMs - track.ageMs()) / (1 - readRate / writeRate)));
     }
 
     private static String rate(double perSecond) {

@@ -8,8 +8,6 @@ import io.flotilla.client.explain.group.GroupExplanation.Cause;
 import io.flotilla.client.explain.group.GroupExplanation.Kind;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupHistory;
-import io.flotilla.client.groups.GroupType;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -20,15 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds partitions in which a group stands still. Standing still for a few seconds proves nothing, so each rule needs more evidence. */
 final class Stalls {
-    private static final long LONG_MS = Duration.ofMinutes(5).toMillis();
-
     /** Consumers that commit every 30 s are common. */
     private static final long MIN_SILENCE_MS = 40_000;
 
     /** Kafka Connect commits every 60 s. */
     private static final long UNKNOWN_PACE_SILENCE_MS = 75_000;
 
-    private final Group group;
     private final @Nullable GroupHistory history;
     private final List<Track> tracks;
 
@@ -42,25 +37,20 @@ final class Stalls {
 
     /** @param tracks those that the group reads, except where a transaction holds it */
     Stalls(Samples.Sample last, List<Track> tracks) {
-        this.group = last.group();
         this.history = last.history();
         this.tracks = tracks;
         for (Track track : tracks) {
-            if (track.advances() > 0) {
-                (track.readsNewRecords() ? current : busy).add(memberId(track));
+            if (track.advances() > 0 || (track.advancesRarely() && track.wasBehindAtCommit())) {
+                (track.readsNewRecords() ? current : busy).add(track.memberId());
             }
         }
         this.othersCommitOften = tracks.stream().anyMatch(track -> track.readsNewRecords() && track.advances() > 1);
     }
 
-    private static String memberId(Track track) {
-        return track.member().map(Group.Member::id).orElse("");
-    }
-
     /** Returns the stuck partitions, the oldest record first. */
     List<Track> stuck() {
         return tracks.stream()
-                .filter(track -> track.standsStill() && !busy.contains(memberId(track)))
+                .filter(track -> track.standsStill() && !track.advancesRarely() && !busy.contains(track.memberId()))
                 .filter(track -> isPassedOver(track) || repeatsOffset(track) || isOverdue(track))
                 .sorted(Comparator.comparingLong(Track::ageMs).reversed())
                 .toList();
@@ -68,69 +58,58 @@ final class Stalls {
 
     /** Whether the group commits newer records elsewhere. Another member may just have less to do, so that takes longer to count. */
     private boolean isPassedOver(Track track) {
-        return current.contains(memberId(track)) || (othersCommitOften && track.ageMs() >= MIN_SILENCE_MS);
+        return current.contains(track.memberId()) || (othersCommitOften && track.ageMs() >= MIN_SILENCE_MS);
     }
 
     /** Whether it committed the same offset when the record had been there for some seconds. */
     private boolean repeatsOffset(Track track) {
-        return history != null
-                && track.last().commitMs() > track.first().commitMs()
-                && history.nowMs() - track.last().commitMs() < track.spanMs() / 2;
+        return track.last().commit().timeMs() > track.first().commit().timeMs()
+                && track.last().silentMs() < track.spanMs() / 2;
     }
 
     /** Whether the record has waited for much longer than the group takes from one commit to the next. */
     private boolean isOverdue(Track track) {
         if (history == null) {
-            return track.ageMs() >= LONG_MS;
+            return track.ageMs() >= Track.MAX_MEMBER_SILENCE_MS;
         }
         long assignedMs = history.last().map(GroupHistory.Rebalance::timeMs).orElse(history.watchedSinceMs());
-        long silentMs = history.nowMs() - Math.max(assignedMs, track.last().commitMs());
+        long silentMs =
+                history.nowMs() - Math.max(assignedMs, track.last().commit().timeMs());
         long intervalMs = history.commitIntervalMs();
         long allowedMs = intervalMs == 0
                 ? UNKNOWN_PACE_SILENCE_MS
-                : Math.min(LONG_MS, Math.max(MIN_SILENCE_MS, 2 * intervalMs + Samples.WINDOW_MS));
+                : Math.min(Track.MAX_MEMBER_SILENCE_MS, Math.max(MIN_SILENCE_MS, 2 * intervalMs + Samples.WINDOW_MS));
         return Math.min(track.ageMs(), silentMs) >= allowedMs;
     }
 
-    /** Describes the first of some stuck partitions. */
+    /** Describes the first of these partitions. A broker sees only commits, so it can neither be sure nor name a record to skip. */
     Cause cause(List<Track> stuck) {
         Track track = stuck.get(0);
         Optional<Group.Member> member = track.member();
-        boolean certain = current.contains(memberId(track));
         CauseBuilder cause = new CauseBuilder(Kind.STUCK)
-                .say("%s %s at offset %d%s%s."
+                .say("%s may be stuck: %s%s."
                         .formatted(
                                 track.partition(),
-                                certain ? "is stuck" : "is probably stuck",
-                                track.position(),
-                                track.ageMs() > 0 ? ", whose record is " + time(track.ageMs()) + " old" : "",
+                                standstill(track),
                                 current.isEmpty() ? "" : ", while other partitions advance"));
         member.ifPresent(reader -> cause.say(reader.name() + " reads it."));
-        if (!certain) {
-            cause.say("A consumer that commits rarely, or not at all, looks the same.");
-        }
         if (stuck.size() > 1) {
             cause.say("The same goes for " + Amounts.count(stuck.size() - 1, "more partition") + ".");
         }
-        return cause.seeRecord(track)
-                .step("Skip it", "group seek", group.id(), skipOptions(track))
+        return cause.say("A healthy consumer that commits rarely, per file or never looks the same.")
+                .seeLog(track)
                 .partition(track.partition())
-                .detail("offset", track.position())
+                .detail("offset", track.earliestPending())
                 .detail("ageMs", track.last().progress().ageMs())
                 .detail("member", member.map(Group.Member::id).orElse(null))
                 .detail("client", member.map(Group.Member::clientId).orElse(null))
                 .build();
     }
 
-    /** Names the offset, so that running it twice skips no other record. Kafka Streams cannot pause, and must stop first. */
-    private String skipOptions(Track track) {
-        boolean live = !group.members().isEmpty() && group.type() != GroupType.STREAMS;
-        return "%s--topic=%s --partition %d --to-offset %d"
-                .formatted(
-                        live ? "--live " : "",
-                        track.partition().topic(),
-                        track.partition().partition(),
-                        track.position() + 1);
+    static String standstill(Track track) {
+        return track.last().progress().offset() == null
+                ? "the group has committed nothing there"
+                : "the group has committed nothing past offset " + track.position();
     }
 
     /** Whether it is a young transaction of the group's own Kafka Streams application, whose next task waits for it by design. */

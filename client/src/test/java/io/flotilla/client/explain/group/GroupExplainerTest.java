@@ -123,7 +123,7 @@ class GroupExplainerTest {
                         scene().healthy("a").runs(LEFT, 5, 10, -5, 1)),
                 finds(
                         Kind.REBALANCING,
-                        "offset 880 of orders-0",
+                        "orders-0: the group has committed nothing past offset 880",
                         scene().still("", 5, 600, -600).runs(LEFT, 5, 30, -1, 0)),
                 finds(
                         Kind.REBALANCING,
@@ -150,14 +150,14 @@ class GroupExplainerTest {
                                         new Throttle("a", "consumer_byte_rate", "user=ana", 1024)))),
                 finds(
                         Kind.STUCK,
-                        "orders-1 is stuck at offset 880",
+                        "orders-1 may be stuck: the group has committed nothing past offset 880",
                         scene().healthy("a").still("a", 5, 12, -12)),
                 finds(Kind.STUCK, "b (10.0.0.4) reads it", scene().healthy("a").still("b", 5, 840, -1)),
-                finds(Kind.STUCK, "probably stuck", scene().still("a", 5, 60, -60)),
+                finds(Kind.STUCK, "application's log", scene().still("a", 5, 60, -60)),
                 finds(Kind.STUCK, "offset 100000", scene().flowing("a", 1, 0, 5, 20, 5, 0)),
                 finds(
                         Kind.STUCK,
-                        "is stuck",
+                        "may be stuck",
                         scene().healthy("a").still("a", 5, 12, -12).with(scene -> scene.olderRelease = true)),
                 finds(
                         Kind.STUCK,
@@ -183,6 +183,11 @@ class GroupExplainerTest {
     Stream<DynamicTest> healthyGroupsGetNoCause() {
         String ownTransaction = "billing-" + new UUID(1, 1) + "-1";
         return Stream.of(
+                healthy(
+                        "a file every 100 s beside a busy partition",
+                        scene().flowing("a", 1, 1, 0, 0, 100, -70).healthy("a")),
+                healthy("checkpoints every ten minutes", scene().flowing("", 10, 10, 0, 0, 600, -500)),
+                healthy("rare commits of old records", scene().flowing("a", 10, 10, 5, DAY, 60, -30)),
                 healthy("a quiet topic", scene().still("a", 0, 0, -DAY)),
                 healthy("a record after a quiet day", scene().still("a", 1, 12, -DAY)),
                 healthy(
@@ -241,22 +246,56 @@ class GroupExplainerTest {
     }
 
     @Test
-    void aStuckGroupGetsAVerdictAndCommands() {
+    void aStandstillGetsNoCommandThatSkips() {
         GroupExplanation explanation =
                 scene().healthy("a").still("a", 5_121, 840, -840).explain();
-        assertThat(explanation.verdict())
-                .isEqualTo("billing is 5,121 records and 14 min behind, and is not catching up.");
+        assertThat(explanation.verdict()).isEqualTo("billing is 5,121 records and 14 min behind, and may be stuck.");
         assertThat(explanation.causes().get(0).steps())
                 .extracting(Step::command)
-                .containsExactly(
-                        "flotilla consume orders --partition 1 --offset 880 -n 1",
-                        "flotilla group seek billing --live --topic=orders --partition 1 --to-offset 881");
+                .containsExactly("flotilla consume orders --partition 1 --offset 880 -n 10 --until-end");
+    }
+
+    @Test
+    void withoutACommitTheGroupMayStillBeAtTheStart() {
+        Cause cause = scene().still("a", 5, 840, -840)
+                .with(scene -> scene.uncommitted = true)
+                .explain()
+                .causes()
+                .get(0);
+        assertThat(cause.text()).contains("has committed nothing there").doesNotContain("880");
+        assertThat(cause.details()).containsEntry("offset", 0L);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> aSlowConsumerIsSlowWheneverItCommits() {
+        return LongStream.range(0, 50).boxed().flatMap(phase -> Stream.of(
+                        scene().flowing("a", 30, 10, 20_000, 600, 50, phase),
+                        scene().flowing("a", 15, 10, 9_000, 600, 50, phase).flowing("a", 15, 0, 9_000, 600, 50, phase))
+                .map(scene -> finds(Kind.SLOW, "reads 10 records a second, while 30 arrive", scene)));
+    }
+
+    @Test
+    void oneMembersGainHidesNoOthersLoss() {
+        GroupExplanation explanation = scene().flowing("a", 30, 500, 9_000, 600, 1, 0)
+                .flowing("b", 30, 10, 9_000, 600, 1, 0)
+                .explain();
+        assertThat(explanation.outlook()).isEqualTo("is not catching up");
+        assertThat(explanation.causes().get(0).text()).contains("b (10.0.0.4) reads 10 records a second, while 30");
+    }
+
+    @Test
+    void commitsAroundARestartShowNoPace() {
+        assertThat(scene().flowing("a", 30, 10, 20_000, 600, 50, 5)
+                        .rebalance(-9, JOINED, "a", -9, 1)
+                        .explain()
+                        .outlook())
+                .isEqualTo("has not committed often enough to show its pace");
     }
 
     @Test
     void oneSampleSettlesOnlyAGroupWithoutLag() {
         assertThat(scene().healthy("a").with(scene -> scene.seconds = 0).explain())
-                .isEqualTo(new GroupExplanation("billing keeps up.", List.of(), List.of(), true, true));
+                .isEqualTo(new GroupExplanation("billing keeps up.", "keeps up", List.of(), List.of(), true, true));
         assertThat(scene().still("a", 5, 600, -600)
                         .with(scene -> scene.seconds = 0)
                         .explain()

@@ -34,6 +34,7 @@ final class Scene {
     long earlierRebalances;
     boolean olderRelease;
     boolean paused;
+    boolean uncommitted;
     Backlog backlog = Backlog.UNKNOWN;
     final List<TopicPartition> leaderless = new ArrayList<>();
     final List<OpenTransaction> transactions = new ArrayList<>();
@@ -118,7 +119,16 @@ final class Scene {
             progress.add(
                     leaderless.contains(name)
                             ? new Group.Progress(name, offset, null, null, null, null, null, null, members)
-                            : new Group.Progress(name, offset, offset, 0L, end, end, end - offset, ageMs, members));
+                            : new Group.Progress(
+                                    name,
+                                    uncommitted ? null : offset,
+                                    offset,
+                                    0L,
+                                    end,
+                                    end,
+                                    end - offset,
+                                    ageMs,
+                                    members));
         }
         List<Group.Member> members = progress.stream()
                 .flatMap(each -> each.members().stream())
@@ -128,9 +138,14 @@ final class Scene {
     }
 
     private GroupHistory history(long second, Group group) {
-        Map<TopicPartition, Long> commits = new HashMap<>();
-        partitions.forEach(partition ->
-                commits.put(orders(commits.size()), millis(partition.commit().applyAsLong(second))));
+        Map<TopicPartition, GroupHistory.Commit> commits = new HashMap<>();
+        for (Partition partition : partitions) {
+            long last = partition.commit().applyAsLong(second);
+            long previous = partition.commit().applyAsLong(last - 1);
+            long advance = partition.read().applyAsLong(last) - partition.read().applyAsLong(previous);
+            commits.put(
+                    orders(commits.size()), new GroupHistory.Commit(millis(last), advance, 1_000 * (last - previous)));
+        }
         boolean emptied = group.members().isEmpty() && !rebalances.isEmpty();
         return new GroupHistory(
                 millis(second),
