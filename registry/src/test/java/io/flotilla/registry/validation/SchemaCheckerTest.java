@@ -10,6 +10,7 @@ import io.flotilla.broker.config.SchemaValidation;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.registry.rules.ParsedSchemas;
+import io.flotilla.registry.state.IdFloor;
 import io.flotilla.registry.state.Json;
 import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.state.StateBuilder;
@@ -58,7 +59,7 @@ class SchemaCheckerTest {
     private final Clock clock = new Clock() {
         @Override
         public long millis() {
-            return 0;
+            return 1_800_000_000_000L;
         }
 
         @Override
@@ -264,6 +265,7 @@ class SchemaCheckerTest {
 
         committed.setMirrored(true);
         assertThat(isKnown.apply(5)).isCompletedExceptionally();
+        assertThat(isKnown.apply((int) IdFloor.at(clock.millis()))).isCompletedExceptionally();
         assertThat(isKnown.apply(Integer.MAX_VALUE)).isCompletedWithValue(false);
         nanos += StoredSchemas.MIRROR_WAIT_NANOS;
         assertThat(isKnown.apply(5)).isCompletedWithValue(false);
