@@ -484,6 +484,22 @@ class DeletingActionsTest {
         return run(null, "", line + " -b " + address);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"topic delete @", "topic trim @ --all", "group seek @ --to-end", "group delete @", "topic alter @ -c cleanup.policy=compact"})
+    void aCiJobWithATerminalGetsOnlyTheWarning(String line) {
+        Run run = run(Map.of("CI", "true"), question -> false, "", line + " -b " + address);
+
+        assertThat(run.code).as(run.err).isZero();
+        assertThat(run.err).contains("warning: In cluster");
+    }
+
+    @Test
+    void aCiJobWithATerminalMustStillConfirmAShorterRetention() {
+        Run run = run(Map.of("CI", "true"), question -> false, "", "topic alter @ -c retention.ms=1d -b " + address);
+
+        assertThat(run.err).contains("nothing was changed");
+    }
+
     private Run unasked(String line) {
         List<String> questions = new ArrayList<>();
         Run run = atTerminal(line, questions, false);

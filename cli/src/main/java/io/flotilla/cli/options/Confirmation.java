@@ -21,6 +21,7 @@ public final class Confirmation {
 
     private final CommandSpec command;
     private final Supplier<String> target;
+    private boolean asksScripts;
 
     /** @param target names what the command changes, such as {@code cluster prod} */
     public Confirmation(CommandSpec command, Supplier<String> target) {
@@ -28,9 +29,16 @@ public final class Confirmation {
         this.target = target;
     }
 
+    /** Sets whether a script with a terminal gets the question too. A new question must not, because existing scripts would hang. */
+    public Confirmation askingScripts(boolean asksScripts) {
+        this.asksScripts = asksScripts;
+        return this;
+    }
+
     /** Returns if the command may go on, and throws {@link CommandException} if the user declines. */
     public void require(Preview preview, boolean yes) {
-        Predicate<String> user = Environment.of(command).user();
+        Environment environment = Environment.of(command);
+        Predicate<String> user = environment.isScript() && !asksScripts ? null : environment.user();
         if (yes || user == null || preview.isHarmless()) {
             warn(preview);
         } else if (!user.test(String.join("\n  ", lines(preview)) + "\nContinue?")) {

@@ -11,9 +11,14 @@ public interface Environment {
     /** Returns a variable's value; empty if it is unset. */
     String variable(String name);
 
-    /** Returns the user at the terminal, who answers a question with yes or no; null in a script. */
+    /** Returns the user at the terminal, who answers a question with yes or no; null without a terminal. */
     default @Nullable Predicate<String> user() {
         return null;
+    }
+
+    /** Whether a script runs the command, even if it has a terminal. {@code bin/flotilla} sets the property. */
+    default boolean isScript() {
+        return !variable("CI").isEmpty() || Boolean.getBoolean("flotilla.terminal.script");
     }
 
     static Environment of(CommandSpec command) {

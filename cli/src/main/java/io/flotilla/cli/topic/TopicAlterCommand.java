@@ -84,7 +84,9 @@ final class TopicAlterCommand implements Runnable {
             List<String> topics = selection.resolve(client);
             Preview preview = new RetentionLoss(client, TimeArgument.LOCAL)
                     .ofTopics(topics.stream().collect(Collectors.toMap(topic -> topic, topic -> settings.change())));
-            if (!selection.confirm(topics, cluster.confirmation(client), preview, yes, "change")) {
+            // Scripts rely on this question since 0.5.0.
+            Confirmation confirmation = cluster.confirmation(client).askingScripts(RetentionLoss.shortensRetention(settings.change(), preview));
+            if (!selection.confirm(topics, confirmation, preview, yes, "change")) {
                 return;
             }
             Set<TopicPartition> moving = new LinkedHashSet<>();

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,13 @@ public final class RetentionLoss {
     /** Previews changes of settings, by topic. */
     public Preview ofTopics(Map<String, Configs.Change> byTopic) {
         return orUnknown(() -> count(changes(byTopic)));
+    }
+
+    /** Whether the change names a topic's retention or policy, and its preview says that records expire now. */
+    public static boolean shortensRetention(Configs.Change change, Preview preview) {
+        return Stream.of("retention.ms", "retention.bytes", "cleanup.policy")
+                        .anyMatch(name -> change.set().containsKey(name) || change.reset().contains(name))
+                && preview.details().stream().anyMatch(line -> line.matches("Retention (deletes about|may delete) .*"));
     }
 
     /** Previews a change of one broker's properties, or with null of all brokers'. */

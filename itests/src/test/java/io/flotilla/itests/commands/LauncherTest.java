@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,6 +67,21 @@ final class LauncherTest {
         assertThat(result.exit()).isOne();
         assertThat(result.errors()).contains("no network", "build.log");
         assertThat(result.output()).isEmpty();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void tellsAScriptAtATerminalFromATypedCommand() {
+        String script = "-Dflotilla.terminal.script=true";
+        assertThat(atTerminal("bin/flotilla version; true")).contains(script);
+        // Job control, as in an interactive shell.
+        assertThat(atTerminal("set -m; bin/flotilla version & wait")).contains(script);
+        assertThat(atTerminal("set -m; bin/flotilla version; true")).contains("terminal.stdout").doesNotContain(script);
+    }
+
+    private String atTerminal(String line) {
+        String path = "PATH=" + home.resolve("tools/bin") + ":" + System.getenv("PATH");
+        return Command.of("env", "-i", path, "SHELL=/bin/bash", "script", "-qec", line, "/dev/null").in(home).run().orFail().output();
     }
 
     private void checkoutWithMaven(String script) throws IOException {
