@@ -485,7 +485,14 @@ class DeletingActionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topic delete @", "topic trim @ --all", "group seek @ --to-end", "group delete @", "topic alter @ -c cleanup.policy=compact"})
+    @ValueSource(
+            strings = {
+                "topic delete @",
+                "topic trim @ --all",
+                "group seek @ --to-end",
+                "group delete @",
+                "topic alter @ -c cleanup.policy=compact"
+            })
     void aCiJobWithATerminalGetsOnlyTheWarning(String line) {
         Run run = run(Map.of("CI", "true"), question -> false, "", line + " -b " + address);
 

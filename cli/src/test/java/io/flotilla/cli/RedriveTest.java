@@ -11,6 +11,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.Redrive;
 import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.Producer;
 import io.flotilla.testing.Await;
 import io.flotilla.wire.record.Compression;
@@ -84,6 +85,7 @@ class RedriveTest {
         topicId = Uuids.text(client.topic(name, false).topicId());
         succeeds("topic create dlq.@ -p 1 -c errors.deadletterqueue.group.enable=true");
         succeeds("group alter @ -c errors.deadletterqueue.topic.name=dlq.@ -c share.auto.offset.reset=earliest");
+        succeeds("group seek @ --create share --topic @ --to-start");
     }
 
     @Test
@@ -101,13 +103,65 @@ class RedriveTest {
 
         assertThat(succeeds("group redrive @")).contains("to send 2 jobs", "these jobs too: audit", "read_committed");
         assertThat(jobsFrom(3)).isEmpty();
-        assertThat(succeeds("group list")).doesNotContain(name);
+        assertThat(succeeds("group list")).doesNotContain(name + ".flotilla-redrive");
 
         assertThat(succeeds("group redrive @ --yes")).containsPattern("2 +0 +0 +1\nSent 2 jobs");
         assertThat(run("group delete --regex @.* --yes")).isZero();
         assertThat(succeeds("group redrive @ --yes")).contains("no dead letters");
         assertThat(jobsFrom(3)).containsExactly("c", "a");
         assertThat(succeeds("consume @ --partition 1 --offset 3 -n 1 --json")).contains("trace");
+    }
+
+    @Test
+    void writesToNoTopicThatTheGroupHasNotRead() throws IOException {
+        succeeds("topic create payouts -p 2");
+        produce(
+                "dlq." + name,
+                Stream.of(letter(name, 50, "a"), letter(name, "payouts", 0, "made up"), letter(name, 51, "b")));
+        ConsoleFixture.Visitor visitor = fixture.visitor(fixture.startConsole(Map.of()));
+
+        assertThat(succeeds("group redrive @")).contains("Not sent: 1 letter", "will stop");
+        assertThat(run("group redrive @ --yes --unverified send")).isOne();
+        assertThat(cli.err()).contains("names payouts-1", "Stopped after 1 job");
+        assertThat(visitor.submit("/group/dead-letters?id=" + name, "confirm=" + name)
+                        .body())
+                .contains("has not read");
+        succeeds(cli.err()
+                .replaceAll("(?s).*`flotilla (group seek.*?)`.*", "$1")
+                .replace("GROUP", "@.flotilla-redrive"));
+        succeeds("group redrive @ --yes");
+
+        assertThat(jobsFrom(0)).containsExactly("a", "b");
+        assertThat(succeeds("consume payouts --from-beginning --until-end")).isEmpty();
+    }
+
+    @Test
+    void copiesFromNoTopicThatTheGroupHasNotRead() {
+        succeeds("topic create salaries -p 2");
+        produce("salaries", Stream.of(job("secret")));
+        produce("dlq." + name, Stream.of(letter(name, "salaries", 0, null)));
+
+        assertThat(run("group redrive @ --yes --to @ --unverified send")).isOne();
+        assertThat(succeeds("consume @ --from-beginning --until-end")).isEmpty();
+        assertThat(succeeds("group redrive @ --yes --to salaries --unverified send"))
+                .contains("Sent 1 job");
+    }
+
+    @Test
+    void warnsOfTheWrongPartitionerAndTakesTheOther() {
+        deadJobs(List.of("a"));
+        succeeds("topic create keyed -p 7");
+        try (Producer producer = new Producer(client, "keyed", (short) -1, Compression.NONE)) {
+            producer.partitionBy(Partitioning.LIBRDKAFKA);
+            producer.add(new NewRecord(job("").key(), new byte[1], List.of(), null, null));
+            producer.flush();
+        }
+
+        assertThat(succeeds("group redrive @ --to keyed")).contains("--partitioner librdkafka");
+        assertThat(succeeds("group redrive @ --to keyed --partitioner librdkafka --yes"))
+                .doesNotContain("not match");
+        assertThat(succeeds("consume keyed --from-beginning --until-end --format %p"))
+                .matches("(\\d)\\s*\\1\\s*");
     }
 
     @Test
@@ -209,7 +263,7 @@ class RedriveTest {
                 "dlq." + name,
                 Stream.of(
                         letter(name, 50, "a"), letter(name, 51, "a"), letter(name, 52, large), letter(name, 53, "a")));
-        Redrive.Options options = new Redrive.Options(name, false, Redrive.Unverified.STOP, false);
+        Redrive.Options options = new Redrive.Options(name, Partitioning.JAVA, false, Redrive.Unverified.STOP, false);
         try (Redrive first = new Redrive(client, DeadLetterQueue.of(client, name), options, warning -> {})) {
             // The redrive has read the old limit, so it fails in the middle of its transaction.
             succeeds("topic alter @ -c max.message.bytes=1000");
@@ -350,7 +404,7 @@ class RedriveTest {
             succeeds(grant);
         }
 
-        succeeds("group redrive @ --yes");
+        assertThat(succeeds("group redrive @ --yes")).contains("Without DESCRIBE on the group");
         assertThat(succeeds("consume @ --from-beginning --until-end --isolation read_uncommitted"))
                 .isEqualTo("a\na\n");
     }
@@ -358,7 +412,7 @@ class RedriveTest {
     @Test
     void warnsOfReadersThatTheUserCannotSee() throws Exception {
         deadJobs(List.of("a"));
-        succeeds("group seek @ --create share --topic @ --to-end");
+        succeeds("group seek @ --to-end");
         succeeds("group seek billing --create consumer --topic @ --to-end");
         assertThat(succeeds("group redrive @")).contains("too: billing").doesNotContain("cannot see");
         ConsoleFixture.Visitor visitor = fixture.visitor(fixture.startConsole(Map.of()));
@@ -391,7 +445,7 @@ class RedriveTest {
     void theConsoleCountsListsAndRedrives() throws IOException {
         produce(name, Stream.of(job("<b>")));
         produce("dlq." + name, Stream.of(letter(name, 0, "<b>"), letter("other", 0, "not ours")));
-        succeeds("group seek @ --create share --topic @ --to-end");
+        succeeds("group seek @ --to-end");
         ConsoleFixture.Visitor visitor = fixture.visitor(fixture.startConsole(Map.of()));
         String page = "/group/dead-letters?id=" + name;
 
@@ -457,9 +511,17 @@ class RedriveTest {
         succeeds("consume dlq.@ --from-beginning -n " + jobs.length);
     }
 
-    private void recreateTopic() {
+    private void recreateTopic() throws Exception {
         succeeds("topic delete @");
         succeeds("topic create @ -p 2");
+        assertThat(run("group redrive @ --yes")).isOne();
+        assertThat(cli.err()).contains("start its workers first");
+        try (KafkaShareConsumer<String, String> worker = worker()) {
+            Await.until("the group reads the new topic", () -> {
+                worker.poll(Duration.ofMillis(100));
+                return !succeeds("group redrive @").contains("has not read");
+            });
+        }
     }
 
     private static NewRecord jobAt(long timestamp, String value) {
@@ -470,7 +532,7 @@ class RedriveTest {
         return new Redrive(
                 client,
                 DeadLetterQueue.of(client, name),
-                new Redrive.Options(null, false, Redrive.Unverified.STOP, false),
+                new Redrive.Options(null, Partitioning.JAVA, false, Redrive.Unverified.STOP, false),
                 warning -> {});
     }
 
@@ -487,8 +549,12 @@ class RedriveTest {
     }
 
     private NewRecord letter(String group, long offset, String copy) {
+        return letter(group, name, offset, copy);
+    }
+
+    private NewRecord letter(String group, String topic, long offset, String copy) {
         List<RecordHeader> headers = List.of(
-                RecordHeader.of("__dlq.errors.topic", name),
+                RecordHeader.of("__dlq.errors.topic", topic),
                 RecordHeader.of("__dlq.errors.topic.id", topicId),
                 RecordHeader.of("__dlq.errors.partition", "1"),
                 RecordHeader.of("__dlq.errors.offset", Long.toString(offset)),

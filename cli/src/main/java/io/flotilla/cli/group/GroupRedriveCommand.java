@@ -9,6 +9,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.Redrive;
+import io.flotilla.client.records.Partitioning;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -46,6 +47,9 @@ final class GroupRedriveCommand implements Runnable {
     @Option(names = "--to", paramLabel = "TOPIC", description = "Send the jobs to this topic instead.")
     private @Nullable String target;
 
+    @Option(names = "--partitioner", paramLabel = "NAME", description = "For --to: java (default) or librdkafka.")
+    private Partitioning partitioning = Partitioning.JAVA;
+
     @Option(
             names = "--allow-compacted",
             description = "Also write to a compacted topic, where a job replaces newer records with its key.")
@@ -69,7 +73,7 @@ final class GroupRedriveCommand implements Runnable {
 
     @Override
     public void run() {
-        Redrive.Options options = new Redrive.Options(target, allowCompacted, unverified, !yes);
+        Redrive.Options options = new Redrive.Options(target, partitioning, allowCompacted, unverified, !yes);
         Thread onInterrupt = new Thread(this::finishStep, "interrupted");
         Runtime.getRuntime().addShutdownHook(onInterrupt);
         try (KafkaClient client = cluster.connect();

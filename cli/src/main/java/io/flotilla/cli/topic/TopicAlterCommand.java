@@ -85,7 +85,8 @@ final class TopicAlterCommand implements Runnable {
             Preview preview = new RetentionLoss(client, TimeArgument.LOCAL)
                     .ofTopics(topics.stream().collect(Collectors.toMap(topic -> topic, topic -> settings.change())));
             // Scripts rely on this question since 0.5.0.
-            Confirmation confirmation = cluster.confirmation(client).askingScripts(RetentionLoss.shortensRetention(settings.change(), preview));
+            Confirmation confirmation = cluster.confirmation(client)
+                    .askingScripts(RetentionLoss.shortensRetention(settings.change(), preview));
             if (!selection.confirm(topics, confirmation, preview, yes, "change")) {
                 return;
             }

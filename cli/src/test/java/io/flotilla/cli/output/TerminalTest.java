@@ -21,14 +21,16 @@ class TerminalTest {
     @ParameterizedTest
     @CsvSource({"y,true", "' YES ',true", "n,false", "yellow,false", "'',false"})
     void onlyYesConfirms(String typed, boolean confirmed) {
-        assertThat(ask(new ByteArrayInputStream(typed.getBytes(UTF_8)), Duration.ofMinutes(1))).isEqualTo(confirmed);
+        assertThat(ask(new ByteArrayInputStream(typed.getBytes(UTF_8)), Duration.ofMinutes(1)))
+                .isEqualTo(confirmed);
         assertThat(shown.toString(UTF_8)).isEqualTo("Continue? [y/N] ");
     }
 
     @Test
     void anUnansweredQuestionEndsAsNo() throws IOException {
         try (PipedOutputStream keyboard = new PipedOutputStream()) {
-            assertThat(ask(new PipedInputStream(keyboard), Duration.ofMillis(1))).isFalse();
+            assertThat(ask(new PipedInputStream(keyboard), Duration.ofMillis(1)))
+                    .isFalse();
         }
         assertThat(shown.toString(UTF_8)).contains("Nobody answered", "--yes");
     }

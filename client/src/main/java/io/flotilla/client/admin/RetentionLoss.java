@@ -68,7 +68,8 @@ public final class RetentionLoss {
     /** Whether the change names a topic's retention or policy, and its preview says that records expire now. */
     public static boolean shortensRetention(Configs.Change change, Preview preview) {
         return Stream.of("retention.ms", "retention.bytes", "cleanup.policy")
-                        .anyMatch(name -> change.set().containsKey(name) || change.reset().contains(name))
+                        .anyMatch(name ->
+                                change.set().containsKey(name) || change.reset().contains(name))
                 && preview.details().stream().anyMatch(line -> line.matches("Retention (deletes about|may delete) .*"));
     }
 

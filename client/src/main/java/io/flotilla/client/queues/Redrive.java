@@ -6,7 +6,9 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.queues.RedriveCounts.Outcome;
+import io.flotilla.client.records.KeySample;
 import io.flotilla.client.records.NewRecord;
+import io.flotilla.client.records.Partitioning;
 import io.flotilla.client.records.TransactionalProducer;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.record.Record;
@@ -18,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -50,15 +53,27 @@ public final class Redrive implements AutoCloseable {
     /** Null in a dry run, and if the group skips aborted records. */
     private final @Nullable AbortedJobs aborted;
 
+    /** Null if the user may not describe the group. */
+    private final @Nullable Set<String> topicsRead;
+
+    /** Null until a job with a key goes to another topic. */
+    private @Nullable KeySample targetKeys;
+
     private final DeadLetterReader reader;
     private final Map<String, RedriveTarget> targets = new TreeMap<>();
+    private final Map<String, Boolean> existing = new HashMap<>();
     private final RecentLetters recent = new RecentLetters();
     private final SortedMap<String, RedriveCounts> bySource = new TreeMap<>();
     /** Whether the reader is past letters that are not committed. */
     private boolean unsent;
 
     /** Without a {@code target}, each job returns to its own topic. */
-    public record Options(@Nullable String target, boolean allowCompacted, Unverified unverified, boolean dryRun) {
+    public record Options(
+            @Nullable String target,
+            Partitioning partitioning,
+            boolean allowCompacted,
+            Unverified unverified,
+            boolean dryRun) {
         public String targetOf(String source) {
             return target == null ? source : target;
         }
@@ -89,6 +104,7 @@ public final class Redrive implements AutoCloseable {
         this.aborted =
                 producer == null || queue.readsCommitted() ? null : new AbortedJobs(client, producer.producerId());
         this.reader = new DeadLetterReader(client, queue, producer != null);
+        this.topicsRead = queue.topicsRead(client).orElse(null);
         reader.lookBack(recent::add);
     }
 
@@ -116,7 +132,8 @@ public final class Redrive implements AutoCloseable {
     }
 
     private void send(List<DeadLetter> letters, Map<TopicPartition, Long> positions) {
-        Optional<Originals> originals = Originals.fetch(client, letters, warnings);
+        Optional<Originals> originals =
+                Originals.fetch(client, letters.stream().filter(this::mayFollow).toList(), warnings);
         if (originals.isPresent()) {
             sendWith(letters, originals.get(), positions);
             return;
@@ -124,6 +141,12 @@ public final class Redrive implements AutoCloseable {
         List<DeadLetter> firstHalf = letters.subList(0, letters.size() / 2);
         send(firstHalf, positionsAfter(firstHalf));
         send(letters.subList(firstHalf.size(), letters.size()), positions);
+    }
+
+    /** Any writer of the dead-letter topic can make up a letter, so the group must have read its topic, or the user must name it. */
+    private boolean mayFollow(DeadLetter letter) {
+        String topic = letter.origin().partition().topic();
+        return topicsRead == null || topicsRead.contains(topic) || topic.equals(options.target());
     }
 
     private void sendWith(List<DeadLetter> letters, Originals originals, Map<TopicPartition, Long> positions) {
@@ -145,6 +168,17 @@ public final class Redrive implements AutoCloseable {
     /** Adds the letter's job to {@code jobs}, unless the outcome says why not. */
     private Outcome addJob(DeadLetter letter, Originals originals, Map<RedriveTarget, List<NewRecord>> jobs)
             throws UnsendableException {
+        TopicPartition source = letter.origin().partition();
+        boolean needsSource = options.target() == null || letter.copy() == null;
+        if (needsSource && !mayFollow(letter) && exists(source.topic())) {
+            if (!options.dryRun()) {
+                throw unsendable(
+                        letter,
+                        "the letter at offset %d of %s names %s, which group %s has not read; if its own topic was re-created, start its workers first"
+                                .formatted(letter.offset(), letter.partition(), source, queue.group()));
+            }
+            return Outcome.FOREIGN;
+        }
         Record original = originals.of(letter);
         Record job = original == null ? letter.copy() : original;
         if (job == null) {
@@ -160,8 +194,10 @@ public final class Redrive implements AutoCloseable {
             return Outcome.UNVERIFIED;
         }
         recent.add(letter);
-        TopicPartition source = letter.origin().partition();
         RedriveTarget target = targets.computeIfAbsent(options.targetOf(source.topic()), this::checkedTarget);
+        if (targetKeys == null && job.key() != null && !target.topic().equals(source.topic())) {
+            targetKeys = KeySample.of(client, target.topic());
+        }
         // Compaction removes aborted records, and the readers of another topic may skip them.
         AbortedJobs delivered = target.compacted() || !target.topic().equals(source.topic()) ? null : aborted;
         NewRecord placed = target.place(AbortedJobs.labeled(job, delivered == null ? null : letter), source);
@@ -218,6 +254,10 @@ public final class Redrive implements AutoCloseable {
         String problem =
                 "the job of the letter at offset %d of %s exceeds max.message.bytes of %s; raise that, or choose another topic"
                         .formatted(letter.offset(), letter.partition(), target.topic());
+        return unsendable(letter, problem);
+    }
+
+    private UnsendableException unsendable(DeadLetter letter, String problem) {
         // After a dry run, the seek would also skip the letters before this one.
         String skip =
                 ". To skip it, move group %s with `flotilla group seek GROUP --create consumer --topic %s --partition %d --to-offset %d`"
@@ -229,15 +269,20 @@ public final class Redrive implements AutoCloseable {
         return new UnsendableException(options.dryRun() ? problem : problem + skip);
     }
 
+    /** Keeps its first answer, so that a topic that appears later cannot escape {@link #mayFollow}. */
+    private boolean exists(String topic) {
+        return existing.computeIfAbsent(topic, new Topics(client)::exists);
+    }
+
     private RedriveTarget checkedTarget(String topic) {
         if (topic.equals(queue.topic())) {
             throw ClientException.fatal(topic + " is the dead-letter topic itself; choose a topic that workers read");
         }
-        if (!new Topics(client).exists(topic)) {
+        if (!exists(topic)) {
             throw ClientException.fatal(
                     "topic " + topic + " does not exist; create it, or send the jobs to another topic");
         }
-        RedriveTarget target = RedriveTarget.of(client, topic);
+        RedriveTarget target = RedriveTarget.of(client, topic, options.partitioning());
         if (target.compacted() && !options.allowCompacted()) {
             throw ClientException.fatal(
                     "topic " + topic + " is compacted, so an old job would replace a newer record with its key;"
@@ -266,6 +311,14 @@ public final class Redrive implements AutoCloseable {
         List<String> cautions = new ArrayList<>(total.cautions());
         if (total.unverified() > 0 && options.unverified() == Unverified.STOP) {
             cautions.add("The redrive will stop at the first unverified letter. " + UNVERIFIED_ADVICE + ".");
+        }
+        if (topicsRead == null) {
+            cautions.add("Without DESCRIBE on the group, a redrive cannot check that it has read these topics.");
+        }
+        if (targetKeys != null) {
+            targetKeys
+                    .warning(options.partitioning(), false, "use flotilla group redrive --partitioner")
+                    .ifPresent(warning -> cautions.add("Warning: " + warning + "."));
         }
         if (aborted != null && aborted.gaveUp()) {
             cautions.add(

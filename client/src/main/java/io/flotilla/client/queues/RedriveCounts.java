@@ -16,6 +16,7 @@ public final class RedriveCounts {
         COPY_WITHOUT_HEADERS,
         GONE,
         UNVERIFIED,
+        FOREIGN,
         REPEATED_LETTER,
         SENT_BEFORE_ABORT
     }
@@ -78,6 +79,9 @@ public final class RedriveCounts {
                 case GONE -> cautions.add("Skipped: " + letters + " without a copy, whose original is gone.");
                 case UNVERIFIED ->
                     cautions.add("Unverified and not sent: " + letters + " with neither a checksum nor a copy.");
+                case FOREIGN ->
+                    cautions.add("Not sent: " + letters
+                            + " for a topic that the group has not read. The redrive will stop at the first.");
                 case SENT_BEFORE_ABORT ->
                     cautions.add("Not sent again: " + jobs + " that an interrupted redrive wrote."
                             + " Keep share.isolation.level until the group has caught up.");

@@ -20,14 +20,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A topic that a redrive writes to. */
-record RedriveTarget(String topic, int partitions, int maxMessageBytes, boolean compacted) {
-    static RedriveTarget of(KafkaClient client, String topic) {
+record RedriveTarget(String topic, int partitions, int maxMessageBytes, boolean compacted, Partitioning partitioning) {
+    static RedriveTarget of(KafkaClient client, String topic, Partitioning partitioning) {
         Map<String, String> settings = new Configs(client).values(Configs.Resource.TOPIC, topic);
         return new RedriveTarget(
                 topic,
                 client.topic(topic, false).partitions().size(),
                 Integer.parseInt(Objects.requireNonNull(settings.get("max.message.bytes"))),
-                settings.getOrDefault("cleanup.policy", "").contains("compact"));
+                settings.getOrDefault("cleanup.policy", "").contains("compact"),
+                partitioning);
     }
 
     /** A job returns to its own partition; in another topic its key chooses. It gets the present time, so its retention starts again. */
@@ -36,7 +37,7 @@ record RedriveTarget(String topic, int partitions, int maxMessageBytes, boolean 
         byte[] value = job.value() == null ? null : ByteBufUtil.getBytes(job.value());
         int partition = source.topic().equals(topic) && source.partition() < partitions
                 ? source.partition()
-                : new Partitioner(Partitioning.JAVA, partitions, source.partition()).partition(key);
+                : new Partitioner(partitioning, partitions, source.partition()).partition(key);
         return new NewRecord(key, value, job.headers(), partition, null);
     }
 

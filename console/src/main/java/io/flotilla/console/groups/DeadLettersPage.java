@@ -10,6 +10,7 @@ import io.flotilla.client.queues.DeadLetterQueue;
 import io.flotilla.client.queues.DeadLetterReader;
 import io.flotilla.client.queues.Redrive;
 import io.flotilla.client.records.Excerpt;
+import io.flotilla.client.records.Partitioning;
 import io.flotilla.console.records.Rendering;
 import io.flotilla.console.web.Attempt;
 import io.flotilla.console.web.Formats;
@@ -125,7 +126,8 @@ public final class DeadLettersPage {
 
     private Result redrive(Visit visit, boolean dryRun, Duration limit) {
         String to = visit.text("to").strip();
-        Redrive.Options options = new Redrive.Options(to.isEmpty() ? null : to, false, Redrive.Unverified.STOP, dryRun);
+        Redrive.Options options = new Redrive.Options(
+                to.isEmpty() ? null : to, Partitioning.JAVA, false, Redrive.Unverified.STOP, dryRun);
         DeadLetterQueue queue = DeadLetterQueue.of(visit.client(), visit.text("id"));
         if (!slot.tryAcquire()) {
             throw Refusal.unavailable("The console is busy with another redrive. Try again in a few seconds.");
@@ -146,8 +148,9 @@ public final class DeadLettersPage {
             while (!redrive.isDone() && System.nanoTime() - start < limit.toNanos()) {
                 redrive.step();
             }
-            List<String> targets = redrive.bySource().keySet().stream()
-                    .map(options::targetOf)
+            List<String> targets = redrive.bySource().entrySet().stream()
+                    .filter(source -> source.getValue().sent() > 0)
+                    .map(source -> options.targetOf(source.getKey()))
                     .distinct()
                     .toList();
             return new Result(redrive.total().sent(), targets, redrive.cautions(), redrive.isDone());

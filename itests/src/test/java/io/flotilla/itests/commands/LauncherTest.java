@@ -76,12 +76,18 @@ final class LauncherTest {
         assertThat(atTerminal("bin/flotilla version; true")).contains(script);
         // Job control, as in an interactive shell.
         assertThat(atTerminal("set -m; bin/flotilla version & wait")).contains(script);
-        assertThat(atTerminal("set -m; bin/flotilla version; true")).contains("terminal.stdout").doesNotContain(script);
+        assertThat(atTerminal("set -m; bin/flotilla version; true"))
+                .contains("terminal.stdout")
+                .doesNotContain(script);
     }
 
     private String atTerminal(String line) {
         String path = "PATH=" + home.resolve("tools/bin") + ":" + System.getenv("PATH");
-        return Command.of("env", "-i", path, "SHELL=/bin/bash", "script", "-qec", line, "/dev/null").in(home).run().orFail().output();
+        return Command.of("env", "-i", path, "SHELL=/bin/bash", "script", "-qec", line, "/dev/null")
+                .in(home)
+                .run()
+                .orFail()
+                .output();
     }
 
     private void checkoutWithMaven(String script) throws IOException {
