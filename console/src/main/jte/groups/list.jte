@@ -22,7 +22,7 @@
         <div class="table"><table>
           <thead><tr>
             @template.ui.sort(visit = visit, key = "name", label = "Group")<th class="wide-only">Type</th><th>State</th><th class="num wide-only">Idle for</th><th class="num wide-only">Members</th>
-            <th class="wide-only">Topics</th>@template.ui.sort(visit = visit, key = "lag", label = "Lag", number = true)<th class="num wide-only">Oldest unread</th><th class="wide-only trend-column">Trend</th>
+            <th class="wide-only">Topics</th>@template.ui.sort(visit = visit, key = "lag", label = "Lag", number = true)<th class="num wide-only">Oldest unread</th><th class="wide-only verdict-column">Verdict</th>
           </tr></thead>
           <tbody>
           @for(GroupPages.Row row : model.rows().items())
@@ -38,10 +38,7 @@
                 <td class="wrap wide-only">@template.ui.topics(names = row.group().topics())</td>
                 <td class="num">${GroupPages.lag(row.group())}</td>
                 <td class="num wide-only">${GroupPages.age(row.group().ageMs())}</td>
-                <td class="wide-only muted">
-                  @if(row.trend().isKnown())@template.groups.line(trend = row.trend()) ${row.trend().words()}
-                  @elseif(row.trend().samples().isEmpty())–@else Measuring…@endif
-                </td>
+                <td class="wide-only verdict-column">@if(row.verdict() == null)–@else<span class="badge ${row.verdict().tone()}">${row.verdict().explanation().outlook()}</span>@endif</td>
               @endif
             </tr>
           @endfor

@@ -16,7 +16,6 @@
     <dl class="stats">
       <div><dt>Lag</dt><dd>${GroupPages.lag(group)}</dd></div>
       @if(group.type() != GroupType.SHARE)<div><dt>Oldest unread</dt><dd>${GroupPages.age(group.ageMs())}</dd></div>@endif
-      <div><dt>Trend</dt><dd>${trend.isKnown() ? trend.words() : trend.samples().isEmpty() ? "–" : "Measuring…"}</dd></div>
       <div><dt>Members</dt><dd>${Formats.number(group.members().size())}</dd></div>
       <div><dt>Partitions</dt><dd>${Formats.number(group.partitions().size())}</dd></div>
     </dl>

@@ -16,6 +16,14 @@
       @else
         @template.overview.health(cluster = model.cluster().get())
       @endif
+      @if(!model.groups().isEmpty())
+        <section class="card">
+          <header><h2>Groups to check</h2><a href="/groups">All groups</a></header>
+          @for(var verdict : model.groups().stream().limit(5).toList())
+            <div class="finding"><span class="badge ${verdict.tone()}">group</span><a class="wrap" href="${Links.group(verdict.group().id())}">${verdict.explanation().verdict()}</a></div>
+          @endfor
+        </section>
+      @endif
       @template.ui.missing(what = "the traffic", part = model.traffic())
     </div>
     <div class="columns" id="traffic" data-live="2000" data-keep data-points="${model.traffic().orElse("[]")}">

@@ -33,8 +33,9 @@ public final class GroupPages {
 
     private GroupPages() {}
 
-    /** A line of the list; {@code group} is null if its coordinator did not describe it. */
-    public record Row(Listed listed, @Nullable Group group, Trend trend) {}
+    /** A line of the list; what its coordinator did not answer is null. */
+    public record Row(
+            Listed listed, @Nullable Group group, @Nullable Verdict verdict) {}
 
     /** A page of the groups that match the filters, and all that were listed. */
     public record Listing(Paging<Row> rows, Partial<Listed> all, Map<String, Duration> idleTimes) {
@@ -141,7 +142,7 @@ public final class GroupPages {
     }
 
     private static Row row(Visit visit, Listed listed, @Nullable Group group) {
-        return new Row(listed, group, group == null ? Trend.NONE : LagHistory.observe(visit, group));
+        return new Row(listed, group, group == null ? null : Verdict.forList(visit, group));
     }
 
     private static Details details(Visit visit) {

@@ -1,6 +1,5 @@
 package io.flotilla.console.groups;
 
-import io.flotilla.console.web.Formats;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -35,26 +34,6 @@ public record Trend(List<Sample> samples) {
 
     public long spanMillis() {
         return last().millis() - samples.get(0).millis();
-    }
-
-    public String tone() {
-        return change() > 0 ? "warn" : change() < 0 ? "ok" : "";
-    }
-
-    /** Returns a text such as {@code Rising 12/s}. */
-    public String words() {
-        if (change() == 0) {
-            return "Steady";
-        }
-        double perSecond = Math.abs(change()) * 1000.0 / spanMillis();
-        String rate = perSecond >= 1
-                ? Formats.number(Math.round(perSecond)) + "/s"
-                : Math.max(1, Math.round(perSecond * 60)) + "/min";
-        return (change() > 0 ? "Rising " : "Falling ") + rate;
-    }
-
-    private long change() {
-        return isKnown() ? last().lag() - samples.get(0).lag() : 0;
     }
 
     private Sample last() {

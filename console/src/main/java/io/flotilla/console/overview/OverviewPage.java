@@ -3,9 +3,12 @@ package io.flotilla.console.overview;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.Traffic;
+import io.flotilla.console.groups.Verdict;
 import io.flotilla.console.web.Part;
 import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
+import java.time.Duration;
+import java.util.List;
 
 /** The page {@code /}. */
 public final class OverviewPage {
@@ -15,8 +18,9 @@ public final class OverviewPage {
      * What the page shows.
      *
      * @param traffic the points of the charts, as {@link TrafficHistory#json}
+     * @param groups those that need attention
      */
-    public record Model(Part<ClusterSummary> cluster, Part<String> traffic) {}
+    public record Model(Part<ClusterSummary> cluster, Part<String> traffic, List<Verdict> groups) {}
 
     public static void addTo(Router router) {
         router.get("/", OverviewPage::show);
@@ -34,6 +38,11 @@ public final class OverviewPage {
             history.add(System.currentTimeMillis(), Traffic.read(visit.client()));
             return history.json();
         });
-        return visit.page("overview/overview", new Model(cluster, traffic));
+        GroupScan scan = visit.memory().cached("group scan", GroupScan.class, Duration.ofDays(1), GroupScan::new);
+        // Measuring lag waits for leaders, and the page must stay quick in an outage.
+        boolean outage = cluster.isMissing() || cluster.get().tone().equals("bad");
+        List<Verdict> groups =
+                outage ? List.of() : Part.load(() -> scan.step(visit)).orElse(List.of());
+        return visit.page("overview/overview", new Model(cluster, traffic, groups));
     }
 }

@@ -11,10 +11,10 @@ class LagHistoryTest {
     @Test
     void aTrendSpansTheLastThreeMinutes() {
         assertThat(history.add("g", new Sample(0, 0)).isKnown()).isFalse();
-        assertThat(history.add("g", new Sample(100_000, 200_000)).words()).isEqualTo("Rising 2,000/s");
+        assertThat(history.add("g", new Sample(100_000, 200_000)).points()).isEqualTo("0.0,100.0 100.0,0.0");
 
         Trend later = history.add("g", new Sample(200_000, 199_950));
-        assertThat(later.words()).isEqualTo("Falling 30/min");
+        assertThat(later.spanMillis()).isEqualTo(100_000);
         assertThat(later.points()).isEqualTo("0.0,0.0 100.0,0.0");
     }
 
