@@ -1,83 +1,79 @@
 package io.flotilla.sim;
 
-import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.check.Partition;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
-import io.flotilla.raft.core.QuorumView;
-import io.flotilla.raft.core.RaftStatus;
+import io.flotilla.sim.RestorePlan.Copies;
+import io.flotilla.sim.RestorePlan.Undo;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.faults.CopiedDirectories;
 import io.flotilla.sim.faults.Fault;
+import io.flotilla.sim.ledger.Deployment;
+import io.flotilla.sim.ledger.Ledger;
+import io.flotilla.sim.ledger.Loss;
 import io.flotilla.sim.oracles.Oracle;
-import io.flotilla.sim.oracles.RecoveryOracle;
+import io.flotilla.sim.workloads.PartitionReader.Reads;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
+import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.SimulationFailure;
+import io.flotilla.sim.world.Subnet;
 import io.flotilla.sim.world.Trace;
 import io.flotilla.sim.world.Variant;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Restores all three brokers from earlier copies, and requires them to continue by themselves. It has a cluster of its own, because the
- * other oracles allow no loss of committed entries.
+ * Runs the {@link Ledger} through a restore of all brokers from earlier copies. It has a cluster of its own, because the other oracles allow
+ * no loss of committed entries.
  */
 @NullMarked
 final class RestoreSimulation {
     private static final int ONE_SEED_IN = 4;
-    private static final int BROKERS = 3;
-    private static final Partition PARTITION = new Partition("restored", 0);
+    private static final int PAUSE_MS = 1_000;
 
     /** After this time of writes, every peer has stored a later count than a snapshot has. */
     private static final int DETECTED_AFTER_MS = 4_000;
 
-    /** What the brokers are restored from. */
-    enum Copies {
-        /** Archives of the visible files after one stop. The hidden files of the later run stay. */
-        ARCHIVES,
-        /** Snapshots of running brokers, so far apart that the older two learn of their rollback. */
-        DISTANT_SNAPSHOTS,
-        /** Snapshots of running brokers, so close together that they may not learn of it. */
-        CLOSE_SNAPSHOTS
-    }
-
-    /** @param end the copy has the partition's records below this offset */
-    private record Copy(SimBroker broker, MemoryFileSystem files, long end) {}
-
     private final SimWorld world;
     private final RandomGenerator random;
+    private final RestorePlan plan;
     private final SimCluster cluster;
-    private final RecoveryOracle oracle;
-    private final ScriptedPartition script;
-    private final Copies kind;
+    private final RestoreOperator operator;
+    private final Ledger ledger;
+    private final Ledger.Target target;
 
-    /** By offset, the size of each value that was acknowledged before the restore. */
-    private final NavigableMap<Long, Integer> written = new TreeMap<>();
+    /** By the key of an acknowledged record, how many copies have it. */
+    private final Map<String, Integer> copied = new TreeMap<>();
 
-    private RestoreSimulation(SimOptions options, Variant variant, Copies kind) {
+    private RestoreSimulation(SimOptions options, Variant variant, RestorePlan plan) {
         this.world = new SimWorld(options.seed(), new Trace(options.readable()));
         SimNetwork network = new SimNetwork(world);
         this.random = world.newRandom();
+        this.plan = plan;
         this.cluster = new SimCluster(
-                BROKERS,
+                plan.brokers(),
                 1 + random.nextInt(2),
                 world,
                 network,
                 new Oracle(world),
                 variant,
-                false,
-                Map.of("feature.auto.upgrade.enable", "true"));
-        this.oracle = new RecoveryOracle(world);
-        this.script = new ScriptedPartition(network, cluster, PARTITION, cluster.all());
-        this.kind = kind;
+                plan.store() != RestorePlan.Store.NOTHING,
+                plan.properties());
+        this.operator = new RestoreOperator(network, cluster);
+        this.ledger = new Ledger(network, PAUSE_MS);
+        this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());
         cluster.stopObserving();
     }
 
@@ -87,11 +83,11 @@ final class RestoreSimulation {
     }
 
     static SimResult run(SimOptions options, Variant variant) {
-        return run(options, variant, Copies.values()[Math.floorMod(options.seed(), Copies.values().length)]);
+        return run(options, variant, RestorePlan.draw(options.seed()));
     }
 
-    static SimResult run(SimOptions options, Variant variant, Copies kind) {
-        RestoreSimulation run = new RestoreSimulation(options, variant, kind);
+    static SimResult run(SimOptions options, Variant variant, RestorePlan plan) {
+        RestoreSimulation run = new RestoreSimulation(options, variant, plan);
         SimWorld world = run.world;
         SimulationFailure failure = Simulation.attempt(world, run::play, List.of(run.cluster));
         return new SimResult(
@@ -100,7 +96,7 @@ final class RestoreSimulation {
                 world.trace().hash(),
                 world.happened(),
                 world.now(),
-                run.oracle.acknowledgements(),
+                run.ledger.acknowledged().size(),
                 0,
                 world.trace().notes());
     }
@@ -112,143 +108,183 @@ final class RestoreSimulation {
 
     private void play() {
         keepBusy();
-        PartitionId id = script.createPartition();
-        writeFor(id, 2_000);
-        List<Copy> copies = kind == Copies.ARCHIVES ? archive() : snapshot(id);
-        writeFor(id, random.nextInt(2 * DETECTED_AFTER_MS));
+        operator.setUp(plan);
+        MetadataImage image = cluster.broker(1).broker().image();
+        startClients();
+        operator.pass(2_000);
+        long firstCopy = ledger.mark();
+        Map<SimBroker, MemoryFileSystem> copies = plan.copies() == Copies.ARCHIVES ? archive() : snapshot();
+
+        ledger.stop();
+        Deployment producers = ledger.startProducers(target);
+        Deployment consumers = ledger.startConsumers(target);
+        operator.pass(random.nextInt(5_000));
+        consumers.stop();
+        if (!plan.keepsProducers()) {
+            producers.stop();
+        }
+        operator.stop(cluster.all());
+        operator.pass(100); // The last responses arrive.
+        ledger.keepRunning(producers);
+        Map<SimBroker, MemoryFileSystem> originals = volumes();
+        Set<String> stored = SavedRecords.keys(cluster, image, false);
+        long restored = ledger.mark();
+
         restore(copies);
-        written.headMap(keptEnd(copies)).forEach(oracle::acknowledged);
-        if (kind != Copies.ARCHIVES) {
-            // A broker stops if it learns of its rollback late, or if a recovery supersedes its metadata.
-            cluster.all().forEach(broker -> broker.onDecommission(() -> true, () -> {}));
+        operator.pass(plan.keepsProducers() ? 2_000 : 0);
+        producers.stop();
+        if (plan.undo() == Undo.NEVER) {
+            if (!plan.isOneMoment()) {
+                operator.rewindConsumers();
+            }
+            check(new Loss(firstCopy, restored, !plan.isOneMoment() || plan.keepsProducers()), image, stored);
+        } else {
+            ledger.startProducers(target);
+            operator.pass(random.nextInt(4_000));
+            ledger.stop();
+            undo(originals);
+            check(new Loss(restored, ledger.mark(), false), image, stored);
         }
+    }
+
+    private void startClients() {
+        ledger.startProducers(target);
+        ledger.startConsumers(target);
+    }
+
+    private Map<SimBroker, MemoryFileSystem> volumes() {
+        Map<SimBroker, MemoryFileSystem> volumes = new LinkedHashMap<>();
+        cluster.all().forEach(broker -> volumes.put(broker, broker.disk().copy()));
+        return volumes;
+    }
+
+    private Map<SimBroker, MemoryFileSystem> archive() {
+        operator.stop(cluster.all());
+        ledger.acknowledged().forEach(record -> copied.merge(record.key(), 1, Integer::sum));
+        Map<SimBroker, MemoryFileSystem> copies = volumes();
+        operator.heal();
+        return copies;
+    }
+
+    /** Returns the snapshots, the oldest first. */
+    private Map<SimBroker, MemoryFileSystem> snapshot() {
+        Map<SimBroker, MemoryFileSystem> copies = new LinkedHashMap<>();
         for (SimBroker broker : shuffledBrokers()) {
+            if (!copies.isEmpty()) {
+                awaitNextSnapshot();
+            }
+            world.note("a snapshot of " + broker.name());
+            copies.put(broker, broker.disk().snapshot());
+            for (Replica replica : broker.broker().replicas().all()) {
+                long end = replica.log().offsetAfter(replica.quorum().status().durableIndex());
+                ledger.acknowledged().stream()
+                        .filter(record -> record.offset() < end
+                                && record.partition().toString().equals(replica.name()))
+                        .forEach(record -> copied.merge(record.key(), 1, Integer::sum));
+            }
+        }
+        return copies;
+    }
+
+    private void awaitNextSnapshot() {
+        if (plan.copies() == Copies.CLOSE_SNAPSHOTS) {
+            operator.pass(random.nextInt(1_500));
+        } else if (plan.copies() == Copies.DISTANT_SNAPSHOTS) {
+            if (random.nextInt(8) == 0) {
+                ledger.stop(); // Idle minutes are cheap.
+                IntStream.rangeClosed(0, random.nextInt(5)).forEach(step -> operator.pass(30_000));
+                startClients();
+            }
+            operator.pass(DETECTED_AFTER_MS);
+        }
+    }
+
+    private void restore(Map<SimBroker, MemoryFileSystem> copies) {
+        world.note("all brokers are restored: " + plan);
+        copies.forEach((broker, files) -> {
+            Map<Path, byte[]> leftovers = CopiedDirectories.hiddenFiles(broker.disk());
+            broker.disk().restore(files);
+            if (plan.copies() == Copies.ARCHIVES) {
+                CopiedDirectories.replaceHiddenFiles(broker.disk(), leftovers);
+            }
+        });
+        if (!plan.isOneMoment()) {
+            operator.stopBrokersThatAsk();
+        }
+        List<SimBroker> newestFirst = new ArrayList<>(copies.keySet());
+        Collections.reverse(newestFirst);
+        // Against the runbook, an older snapshot may start first, unless producers would write to it.
+        for (SimBroker broker : plan.keepsProducers() ? newestFirst : shuffledBrokers()) {
             broker.start();
-            script.pass(random.nextInt(random.nextBoolean() ? 10 : 3_000));
+            operator.pass(random.nextInt(random.nextBoolean() ? 10 : 3_000));
         }
-        if (kind == Copies.CLOSE_SNAPSHOTS) {
-            removeContradictedLogs();
-            script.heal(() -> List.of(PartitionId.METADATA, id).forEach(this::recoverIfSplit));
+        if (plan.copies() == Copies.CLOSE_SNAPSHOTS) {
+            operator.removeContradictedLogs();
+            operator.healByHand();
+            operator.pass(2_000); // A broker exits if it learns of its rollback late.
+            operator.healByHand();
+        } else {
+            operator.heal();
         }
-        script.healAndCheck(id, oracle);
-        if (kind == Copies.ARCHIVES && cluster.all().stream().anyMatch(SimBroker::hasReportedRollback)) {
-            throw new SimulationFailure("copies of one stop count as rolled back", null);
-        }
-    }
-
-    /**
-     * The two older copies may elect a leader that lacks what the newest knows to be committed. That replica stops, and an operator
-     * removes its log. Runs every second from now on.
-     */
-    private void removeContradictedLogs() {
-        world.after(SimWorld.SECOND, this::removeContradictedLogs);
-        for (SimBroker broker : cluster.running()) {
-            List<String> logs = broker.broker().replicas().all().stream()
-                    .filter(replica -> replica.isFailed() && replica.failure().contains("is committed here"))
-                    .map(Replica::name)
-                    .toList();
-            if (!logs.isEmpty()) {
-                world.note("the operator removes " + logs + " from " + broker.name());
-                broker.kill();
-                logs.forEach(broker.disk()::lose);
-                broker.start();
-            }
+        if (plan.isOneMoment() && cluster.all().stream().anyMatch(SimBroker::hasReportedRollback)) {
+            throw new SimulationFailure("copies of one moment count as rolled back", null);
         }
     }
 
-    /**
-     * The two older copies may also learn of their rollback after that election. Both histories can then have acknowledged records, so
-     * the group waits, and an operator continues from the longer log.
-     */
-    private void recoverIfSplit(PartitionId id) {
-        for (SimBroker broker : cluster.running()) {
-            Replica newest = broker.broker().replicas().get(id);
-            List<Replica> others = cluster.running().stream()
-                    .filter(other -> other.id() != broker.id())
-                    .map(other -> other.broker().replicas().get(id))
-                    .filter(other -> other != null)
-                    .toList();
-            if (newest != null
-                    && others.size() == BROKERS - 1
-                    && (others.stream().allMatch(other -> hasElectedWithout(other, newest))
-                            || isLastVoter(newest, others))) {
-                world.note("the operator recovers " + newest.name() + " from " + broker.name());
-                script.force(broker, newest);
-                return;
-            }
+    private void undo(Map<SimBroker, MemoryFileSystem> originals) {
+        if (plan.undo() == Undo.TOGETHER) {
+            operator.stop(cluster.all());
         }
-    }
-
-    /** One of the others may learn of its rollback just as the operator removes the third's log. That loses the majority. */
-    private static boolean isLastVoter(Replica replica, List<Replica> others) {
-        return replica.leaderId() == QuorumView.NO_NODE
-                && !replica.isRolledBack()
-                && replica.quorum().status().lastIndex() > 0
-                && others.stream().anyMatch(Replica::isRolledBack)
-                && others.stream().anyMatch(other -> other.quorum().status().lastIndex() == 0);
-    }
-
-    private static boolean hasElectedWithout(Replica older, Replica newest) {
-        RaftStatus elected = older.quorum().status();
-        RaftStatus missed = newest.quorum().status();
-        return older.isRolledBack()
-                && older.leaderId() == QuorumView.NO_NODE
-                && elected.lastTerm() > missed.lastTerm()
-                && elected.lastIndex() < missed.lastIndex();
-    }
-
-    private List<Copy> archive() {
-        stopAll();
-        long end = written.lastKey() + 1;
-        List<Copy> copies = cluster.all().stream()
-                .map(broker -> new Copy(broker, broker.disk().copy(), end))
-                .toList();
-        script.heal();
-        return copies;
-    }
-
-    private List<Copy> snapshot(PartitionId id) {
-        List<Copy> copies = new ArrayList<>();
+        SimObjectStore store = cluster.objectStore();
+        if (store != null) {
+            // The restored brokers may have swept the originals' last objects, which those then upload again.
+            store.expire(key -> !store.objects().containsKey(key));
+        }
         for (SimBroker broker : shuffledBrokers()) {
-            writeFor(id, kind == Copies.CLOSE_SNAPSHOTS ? random.nextInt(500) : DETECTED_AFTER_MS);
-            Replica replica = broker.broker().replicas().get(id);
-            long end = replica.log().offsetAfter(replica.group().core().status().durableIndex());
-            world.note("a snapshot of " + broker.name() + " holds the offsets below " + end);
-            copies.add(new Copy(broker, broker.disk().snapshot(), end));
-        }
-        return copies;
-    }
-
-    private void restore(List<Copy> copies) {
-        stopAll();
-        for (Copy copy : copies) {
-            Map<Path, byte[]> leftovers =
-                    CopiedDirectories.hiddenFiles(copy.broker().disk());
-            copy.broker().disk().restore(copy.files());
-            if (kind == Copies.ARCHIVES) {
-                CopiedDirectories.replaceHiddenFiles(copy.broker().disk(), leftovers);
+            operator.stop(List.of(broker));
+            world.note(broker.name() + " gets its original volume back");
+            broker.disk().restore(originals.get(broker));
+            broker.start();
+            for (int seconds = plan.undo() == Undo.ONE_BY_ONE ? random.nextInt(2, 10) : 0; seconds > 0; seconds--) {
+                operator.pass(1_000);
+                cluster.all().forEach(SimBroker::start);
             }
         }
-        world.note("all brokers are restored");
-    }
-
-    /** The most complete copy counts. Brokers that know of no rollback hold an ordinary election, which keeps what a majority has. */
-    private long keptEnd(List<Copy> copies) {
-        long[] ends = copies.stream().mapToLong(Copy::end).sorted().toArray();
-        return ends[kind == Copies.CLOSE_SNAPSHOTS ? BROKERS / 2 : BROKERS - 1];
-    }
-
-    private void writeFor(PartitionId id, long ms) {
-        long end = world.now() + ms * SimWorld.MILLIS;
-        while (world.now() < end) {
-            script.write(script.awaitLeader(id), id, written::put);
-            script.pass(random.nextInt(200));
+        if (plan.undo() == Undo.ONE_BY_ONE) {
+            operator.healByHand();
+        } else {
+            operator.heal();
         }
     }
 
-    private void stopAll() {
-        cluster.all().forEach(SimBroker::stopAtOnce);
-        script.await(() -> cluster.running().isEmpty(), "the brokers do not stop");
+    /** @param stored the keys that the store had before the restore */
+    private void check(Loss loss, MetadataImage image, Set<String> stored) {
+        operator.resumeCleanup();
+        startClients();
+        operator.pass(1_000);
+        ledger.check(target, loss);
+        if (plan.copies() == Copies.CLOSE_SNAPSHOTS) {
+            // Brokers that know of no rollback hold an ordinary election, which keeps what a majority has.
+            copied.values().removeIf(count -> count == 1);
+        }
+        Set<String> served = ledger.read(target, Reads.LEADER).keySet();
+        operator.pass(500);
+        ledger.awaitNone(() -> missing(copied.keySet(), served, Set.of(), "a copy had %s, which is lost"));
+        if (cluster.objectStore() != null) {
+            ledger.awaitNone(
+                    () -> missing(served, SavedRecords.keys(cluster, image, false), Set.of(), "%s is not uploaded"));
+            ledger.awaitNone(() -> missing(
+                    stored, served, SavedRecords.keys(cluster, image, true), "the store had %s, which is lost"));
+        }
+        ledger.stop();
+        ledger.awaitNone(() -> Stream.ofNullable(cluster.ailing()).toList());
+    }
+
+    private static List<String> missing(Set<String> keys, Set<String> here, Set<String> orHere, String problem) {
+        return keys.stream()
+                .filter(key -> !here.contains(key) && !orHere.contains(key))
+                .map(problem::formatted)
+                .toList();
     }
 
     private List<SimBroker> shuffledBrokers() {

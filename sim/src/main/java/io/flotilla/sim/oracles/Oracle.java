@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  * everything that is committed; one term per committed index, which a majority has on disk; positions that never go back; nothing
  * fetched or acknowledged that is not committed. What bytes stand where is compared at the end.
  */
-public final class Oracle {
+public final class Oracle implements ClientOracle {
     private static final int UNKNOWN = 0;
 
     /** A follower joins the in-sync replicas with what was committed a second before; clocks drift a little. */
@@ -398,6 +398,7 @@ public final class Oracle {
     }
 
     /** A consumer was sent a batch. */
+    @Override
     public void fetched(Partition partition, RecordBatch batch) {
         if (!isCommitted(partition, batch.lastOffset())) {
             world.fail(
@@ -408,6 +409,7 @@ public final class Oracle {
     }
 
     /** A producer was told that its records up to this offset are kept. */
+    @Override
     public void acknowledged(Partition partition, long offset) {
         if (!isCommitted(partition, offset)) {
             world.fail(
@@ -431,6 +433,7 @@ public final class Oracle {
     }
 
     /** A producer was given an id. */
+    @Override
     public void given(long producerId) {
         if (!producerIds.add(producerId)) {
             world.fail("producer id " + producerId + " was given twice", null);
@@ -445,6 +448,7 @@ public final class Oracle {
     }
 
     /** The first offset that no replica knows to be committed. */
+    @Override
     public long highWatermark(Partition partition) {
         Truth truth = newest.get(partition.toString());
         return truth == null ? 0 : truth.highWatermark;
@@ -457,6 +461,7 @@ public final class Oracle {
     }
 
     /** Whether any replica has started from a snapshot, without the entries before it. */
+    @Override
     public boolean startedFromSnapshot(Partition partition) {
         Truth truth = newest.get(partition.toString());
         return truth != null && truth.startedFromSnapshot;

@@ -3,7 +3,7 @@ package io.flotilla.sim.workloads;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
-import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.FetchRequest;
@@ -40,7 +40,7 @@ public final class PartitionReader {
     private final History history;
     private final Directory directory;
     private final Partition partition;
-    private final Oracle oracle;
+    private final ClientOracle oracle;
     private final Reads reads;
     private final OffsetQuery offsets;
     private final RandomGenerator random;
@@ -79,7 +79,12 @@ public final class PartitionReader {
     }
 
     public PartitionReader(
-            SimClient client, History history, Directory directory, Partition partition, Oracle oracle, Reads reads) {
+            SimClient client,
+            History history,
+            Directory directory,
+            Partition partition,
+            ClientOracle oracle,
+            Reads reads) {
         this.client = client;
         this.history = history;
         this.directory = directory;

@@ -3,7 +3,7 @@ package io.flotilla.sim.workloads;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
-import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.record.Compression;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class ProducerWorkload implements Workload {
     private final History history;
     private final Directory directory;
     private final List<String> topics;
-    private final Oracle oracle;
+    private final ClientOracle oracle;
     private final Map<Partition, ProducerLane> lanes = new TreeMap<>();
     private final RandomGenerator random;
     private final int pauseMs;
@@ -33,7 +33,7 @@ public final class ProducerWorkload implements Workload {
             List<String> topics,
             int partitions,
             int pauseMs,
-            Oracle oracle) {
+            ClientOracle oracle) {
         this.client = client;
         this.history = history;
         this.topics = topics;
@@ -94,7 +94,7 @@ public final class ProducerWorkload implements Workload {
         return random;
     }
 
-    Oracle oracle() {
+    ClientOracle oracle() {
         return oracle;
     }
 

@@ -3,7 +3,7 @@ package io.flotilla.sim.workloads.transactions;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
-import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.workloads.CoordinatorCalls;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.KeyedRecords;
@@ -23,36 +23,51 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consume-transform-produce loop. It reads one partition with {@code read_committed}, writes a record for each one to a compacted
+ * A consume-transform-produce loop. It reads one partition with {@code read_committed}, writes records for each one to another
  * partition, and commits its offset in the same transaction. After a start or an abort it goes on from its group's stable offset.
  */
 @NullMarked
-final class Copier implements TransactionJob {
-    private static final String GROUP = "copier";
+public final class Copier implements TransactionJob {
+    public static final String GROUP = "copier";
     private static final int OFFSET_FETCH_VERSION = 9;
     private static final int MAX_RECORDS = 20;
 
     private final SimClient client;
     private final History history;
-    private final Oracle oracle;
+    private final ClientOracle oracle;
     private final Partition input;
     private final Partition output;
+    private final int fanOut;
     private final CoordinatorCalls group;
     private final PartitionReader reader;
 
     /** Read, and in no transaction yet. */
     private final Deque<Event.Read> buffered = new ArrayDeque<>();
 
-    Copier(SimClient client, History history, Directory directory, Oracle oracle, Partition input, Partition output) {
+    /** @param fanOut how many records it writes for each that it reads */
+    public Copier(
+            SimClient client,
+            History history,
+            Directory directory,
+            ClientOracle oracle,
+            Partition input,
+            Partition output,
+            int fanOut) {
         this.client = client;
         this.history = history;
         this.oracle = oracle;
         this.input = input;
         this.output = output;
+        this.fanOut = fanOut;
         this.group = new CoordinatorCalls(client, directory, CoordinatorCalls.GROUP, GROUP);
         this.reader = new PartitionReader(
                 client, history, directory, input, oracle, PartitionReader.Reads.COMMITTED_ANYWHERE);
         reader.deliverTo(buffered::addAll);
+    }
+
+    /** Returns the key of the record from which a copier made the one with this key. */
+    public static String inputOf(String key) {
+        return key.substring(key.lastIndexOf('<') + 1);
     }
 
     @Override
@@ -101,7 +116,9 @@ final class Copier implements TransactionJob {
         while (!buffered.isEmpty() && keys.size() < MAX_RECORDS) {
             Event.Read read = buffered.remove();
             history.add(new Event.Transformed(producer.transaction(), input, read.key(), read.offset()));
-            keys.add(producer.transaction() + "<" + read.key());
+            for (int i = 1; i <= fanOut; i++) {
+                keys.add(producer.transaction() + "<".repeat(i) + read.key());
+            }
             next = read.offset() + 1;
         }
         long offset = next;

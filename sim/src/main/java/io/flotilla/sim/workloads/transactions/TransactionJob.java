@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What one instance of a transactional application writes in its transactions. On its client's loop. */
 @NullMarked
-interface TransactionJob {
+public interface TransactionJob {
     /** Returns to the committed state, after a start or an abort. */
     default void recover(Runnable ready) {
         ready.run();

@@ -58,7 +58,7 @@ public final class TransactionWorkload implements Workload {
         applications.add(new TransactionalApplication(
                 "copier",
                 context,
-                (own, directory) -> new Copier(own, context.history(), directory, context.oracle(), input, output)));
+                (own, directory) -> new Copier(own, context.history(), directory, context.oracle(), input, output, 1)));
     }
 
     @Override

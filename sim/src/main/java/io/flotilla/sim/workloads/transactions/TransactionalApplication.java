@@ -1,8 +1,9 @@
 package io.flotilla.sim.workloads.transactions;
 
 import io.flotilla.check.History;
-import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.workloads.Directory;
+import io.flotilla.sim.workloads.Workload;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Settings;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Status;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * they still run. Each draws its protocol and timeout.
  */
 @NullMarked
-public final class TransactionalApplication {
+public final class TransactionalApplication implements Workload {
     private static final int MIN_TIMEOUT_MS = 700;
     private static final int MAX_TIMEOUT_MS = 4_000;
     private static final long DELIVERY_TIMEOUT_MS = 6_000;
@@ -62,7 +63,7 @@ public final class TransactionalApplication {
             SimWorld world,
             Function<String, SimClient> clients,
             History history,
-            Oracle oracle,
+            ClientOracle oracle,
             int brokers,
             int pauseMs) {}
 
@@ -80,25 +81,27 @@ public final class TransactionalApplication {
 
     private int committedAfter;
 
-    TransactionalApplication(String name, Context context, BiFunction<SimClient, Directory, TransactionJob> jobs) {
+    public TransactionalApplication(
+            String name, Context context, BiFunction<SimClient, Directory, TransactionJob> jobs) {
         this.name = name;
         this.context = context;
         this.jobs = jobs;
         this.random = context.world().newRandom();
     }
 
-    void start() {
+    @Override
+    public void start() {
         startAfter(0);
     }
 
     /** From now on it only commits, at least once more. */
-    void conclude() {
+    @Override
+    public void conclude() {
         conclusions++;
     }
 
-    /** Describes what is not finished, or returns null. */
-    @Nullable
-    String unfinished() {
+    @Override
+    public @Nullable String unfinished() {
         if (restarting) {
             return name + " is restarting";
         }

@@ -3,7 +3,7 @@ package io.flotilla.sim.workloads.transactions;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
-import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.world.HeapAllocator;
@@ -49,14 +49,14 @@ public final class TransactionalBatches {
     private final SimClient client;
     private final History history;
     private final Directory directory;
-    private final Oracle oracle;
+    private final ClientOracle oracle;
     private final Writer writer;
     private final Map<Partition, Integer> sequences = new TreeMap<>();
     private final List<Batch> unacknowledged = new ArrayList<>();
     private Consumer<ErrorCode> done = error -> {};
     private String trouble = "no error";
 
-    TransactionalBatches(SimClient client, History history, Directory directory, Oracle oracle, Writer writer) {
+    TransactionalBatches(SimClient client, History history, Directory directory, ClientOracle oracle, Writer writer) {
         this.client = client;
         this.history = history;
         this.directory = directory;

@@ -3,7 +3,7 @@ package io.flotilla.sim.workloads.transactions;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
-import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.oracles.ClientOracle;
 import io.flotilla.sim.workloads.CoordinatorCalls;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.transactions.TransactionalBatches.Write;
@@ -82,7 +82,7 @@ public final class TransactionalProducer {
     private final SimClient client;
     private final History history;
     private final Directory directory;
-    private final Oracle oracle;
+    private final ClientOracle oracle;
     private final Settings settings;
     private final String id;
     private final boolean v2;
@@ -102,7 +102,7 @@ public final class TransactionalProducer {
     private boolean exposed;
 
     public TransactionalProducer(
-            SimClient client, History history, Directory directory, Oracle oracle, Settings settings) {
+            SimClient client, History history, Directory directory, ClientOracle oracle, Settings settings) {
         this.client = client;
         this.history = history;
         this.directory = directory;
@@ -339,7 +339,7 @@ public final class TransactionalProducer {
         }
         String text = transaction() + " in epoch " + epoch + ": " + request + " fails with " + error;
         client.world().note(text);
-        if (!EXPECTED.contains(error)) {
+        if (!EXPECTED.contains(error) && !oracle.hasOutlivedItsState(client)) {
             client.world().fail(text + ", which a correct producer must never get", null);
         }
         return error == ErrorCode.TRANSACTION_ABORTABLE ? Status.ABORTABLE : Status.FATAL;

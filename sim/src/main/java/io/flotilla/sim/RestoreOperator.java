@@ -1,0 +1,166 @@
+package io.flotilla.sim;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.check.Partition;
+import io.flotilla.client.admin.ReplicaReports.Report;
+import io.flotilla.client.explain.Recovery;
+import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.ledger.Ledger;
+import io.flotilla.sim.workloads.ConfigRequests;
+import io.flotilla.sim.workloads.PlainRequests;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimNetwork;
+import io.flotilla.sim.world.SimWorld;
+import io.flotilla.sim.world.SimulationFailure;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.DescribeReplicasRequest;
+import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import io.flotilla.wire.message.OffsetCommitResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** The steps of the runbooks around a restore of volumes. */
+@NullMarked
+final class RestoreOperator extends ScriptedCluster {
+    private static final int DEADLOCK_SECONDS = 10;
+
+    private int waitedSeconds;
+
+    RestoreOperator(SimNetwork network, SimCluster cluster) {
+        super(network, cluster);
+    }
+
+    void setUp(RestorePlan plan) {
+        heal();
+        var topics = Ledger.topics(plan.replicas());
+        call(
+                cluster.broker(1),
+                CreateTopicsRequest.builder()
+                        .topics(topics)
+                        .timeoutMs(TIMEOUT_MS)
+                        .build(),
+                CreateTopicsResponse.class);
+        topics.forEach(topic -> configure(ConfigRequests.topic(topic.name(), plan.topicSettings())));
+        configure(Ledger.QUEUE_SETTINGS);
+    }
+
+    void resumeCleanup() {
+        configure(ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
+    }
+
+    private void configure(IncrementalAlterConfigsRequest request) {
+        insist(request, IncrementalAlterConfigsResponse.class, response -> response.responses()
+                .get(0)
+                .errorCode());
+    }
+
+    /** Offsets from a newer snapshot would skip records, so the group and the queue repeat their work. */
+    void rewindConsumers() {
+        for (Partition input : Ledger.ENTRIES) {
+            insist(
+                    PlainRequests.commit(Ledger.GROUP, input, 0),
+                    OffsetCommitResponse.class,
+                    response -> response.topics().get(0).partitions().get(0).errorCode());
+        }
+        insist(
+                PlainRequests.seekQueue(Ledger.QUEUE, Ledger.RESULTS, 0),
+                AlterShareGroupOffsetsResponse.class,
+                response -> response.errorCode() != 0
+                        ? response.errorCode()
+                        : response.responses().get(0).partitions().get(0).errorCode());
+    }
+
+    /** Asks the brokers in turn, until one succeeds. */
+    private <R extends ApiMessage> void insist(ApiMessage request, Class<R> type, ToIntFunction<R> errorOf) {
+        R response = null;
+        for (int attempt = 0; attempt < 10 * Simulation.PATIENCE_SECONDS; attempt++) {
+            response = call(cluster.broker(1 + attempt % cluster.size()), request, type);
+            if (response != null && errorOf.applyAsInt(response) == ErrorCode.NONE.code()) {
+                return;
+            }
+            pass(100);
+        }
+        throw new SimulationFailure("the operator's request keeps failing: " + response, null);
+    }
+
+    void stop(List<SimBroker> brokers) {
+        brokers.forEach(SimBroker::stopAtOnce);
+        await(() -> brokers.stream().noneMatch(SimBroker::isRunning), "the brokers do not stop");
+    }
+
+    /** From now on, stops a broker whose metadata is superseded before it exits, so that any other exit fails the run. */
+    void stopBrokersThatAsk() {
+        cluster.all()
+                .forEach(broker -> broker.observe(() -> {
+                    if (broker.isRunning() && asksForRestart(broker)) {
+                        broker.stop();
+                    }
+                }));
+    }
+
+    /** Heals a cluster that may need {@code partition recover --all}. */
+    void healByHand() {
+        waitedSeconds = 0;
+        heal(() -> {
+            if (++waitedSeconds % DEADLOCK_SECONDS == 0) {
+                recoverAll();
+            }
+        });
+    }
+
+    private void recoverAll() {
+        SortedMap<Integer, Report> reports = new TreeMap<>();
+        for (SimBroker broker : cluster.all()) {
+            var response = call(
+                    broker, DescribeReplicasRequest.builder().topics(null).build(), DescribeReplicasResponse.class);
+            if (response == null) {
+                return;
+            }
+            reports.put(broker.id(), new Report.Answered(response));
+        }
+        for (Recovery recovery : Recovery.needed(reports)) {
+            var chosen = recovery.chosen();
+            if (chosen != null) {
+                world.note("the operator recovers " + recovery.name() + " from broker " + recovery.survivor());
+                var request = ForceReplicaRequest.builder()
+                        .topicId(chosen.topicId())
+                        .partition(chosen.partition())
+                        .term(chosen.term())
+                        .lastIndex(chosen.lastIndex())
+                        .highestTerm(recovery.highestTerm())
+                        .build();
+                call(cluster.broker(recovery.survivor()), request, ForceReplicaResponse.class);
+            }
+        }
+    }
+
+    /** Older copies may elect a leader that lacks what the newest knows to be committed. That replica stops, and the operator
+     * removes its log. Repeats from now on. */
+    void removeContradictedLogs() {
+        world.after(SimWorld.SECOND / 2, this::removeContradictedLogs);
+        for (SimBroker broker : cluster.running()) {
+            List<String> logs = broker.broker().replicas().all().stream()
+                    .filter(replica -> replica.isFailed() && replica.failure().contains("is committed here"))
+                    .map(Replica::name)
+                    .toList();
+            if (!logs.isEmpty()) {
+                world.note("the operator removes " + logs + " from " + broker.name());
+                broker.kill();
+                logs.forEach(broker.disk()::lose);
+                broker.start();
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.flotilla.sim.ledger;
+
+import io.flotilla.check.Event;
+import io.flotilla.check.History;
+import io.flotilla.check.Partition;
+import io.flotilla.sim.workloads.transactions.Copier;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Compares what the ledger's clients did with what a new {@code read_committed} consumer reads. Repeated work is no violation. */
+final class Audit {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** A transaction, or a record outside any. */
+    private static final class Work {
+        final Map<Partition, List<String>> keys = new TreeMap<>();
+        final long begun;
+        long acknowledged = NEVER;
+
+        Work(long begun) {
+            this.begun = begun;
+        }
+    }
+
+    /** By the name of the transaction, or the key of the record. */
+    private final Map<String, Work> works = new LinkedHashMap<>();
+
+    Audit(History history) {
+        for (History.Entry entry : history.entries()) {
+            long at = entry.number();
+            Event event = entry.event();
+            if (event instanceof Event.Enlisted sent) {
+                sent(sent.transaction(), sent.partition(), sent.key(), at);
+            } else if (event instanceof Event.SendInvoked sent
+                    && sent.partition().equals(Ledger.NOTES)) {
+                sent(sent.key(), sent.partition(), sent.key(), at);
+            } else if (event instanceof Event.TransactionCommitAnswered end && end.committed()) {
+                acknowledged(end.transaction(), at);
+            } else if (event instanceof Event.SendAcknowledged sent) {
+                acknowledged(sent.key(), at);
+            } else if (event instanceof Event.SendKept sent) {
+                acknowledged(sent.key(), at);
+            }
+        }
+    }
+
+    private void sent(String name, Partition partition, String key, long at) {
+        Work work = works.computeIfAbsent(name, first -> new Work(at));
+        work.keys.computeIfAbsent(partition, first -> new ArrayList<>()).add(key);
+    }
+
+    private void acknowledged(String name, long at) {
+        Work work = works.get(name);
+        if (work != null) {
+            work.acknowledged = at;
+        }
+    }
+
+    /**
+     * @param read the partition of each key that the consumer has read
+     * @param worked the keys that the queue has delivered
+     */
+    List<String> violations(Map<String, Partition> read, Set<String> worked, Loss loss) {
+        List<String> found = new ArrayList<>();
+        works.forEach((name, work) -> work.keys.forEach((partition, keys) -> {
+            long kept = keys.stream().filter(read::containsKey).count();
+            boolean mayBeLost = loss.covers(work.begun, work.acknowledged);
+            if (kept == 0 && work.acknowledged != NEVER && !mayBeLost) {
+                found.add(partition + " lacks " + name + ", which was acknowledged");
+            } else if (kept > 0 && kept < keys.size() && !(mayBeLost && loss.splitsTransactions())) {
+                found.add(partition + " shows half of " + name);
+            }
+        }));
+        Set<String> processed = read.keySet().stream()
+                .filter(key -> Ledger.RESULTS.equals(read.get(key)))
+                .map(Copier::inputOf)
+                .collect(Collectors.toSet());
+        read.forEach((key, partition) -> {
+            if (Ledger.ENTRIES.contains(partition) && !processed.contains(key)) {
+                found.add("input " + key + " lacks its result");
+            } else if (partition.equals(Ledger.RESULTS) && !worked.contains(key)) {
+                found.add("the queue has dropped job " + key);
+            }
+        });
+        return found;
+    }
+}

@@ -1,0 +1,65 @@
+package io.flotilla.sim.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.check.Event;
+import io.flotilla.check.History;
+import io.flotilla.check.Partition;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class AuditTest {
+    private static final Partition INPUT = Ledger.ENTRIES.get(0);
+
+    private final History history = new History(() -> 0);
+    private final Map<String, Partition> read = new TreeMap<>(
+            Map.of("debit", INPUT, "credit", INPUT, "p<debit", Ledger.RESULTS, "p<credit", Ledger.RESULTS));
+    private final Set<String> worked = new HashSet<>(Set.of("p<debit", "p<credit"));
+
+    @BeforeEach
+    void commitATransfer() {
+        history.add(new Event.Enlisted("t", INPUT, "debit"));
+        history.add(new Event.Enlisted("t", INPUT, "credit"));
+        history.add(new Event.TransactionCommitAnswered("t", true));
+    }
+
+    @Test
+    void repeatedWorkPasses() {
+        read.put("q<debit", Ledger.RESULTS);
+        worked.add("q<debit");
+        assertThat(violations(Loss.NONE)).isEmpty();
+    }
+
+    @Test
+    void noLossExcusesASkippedInputOrADroppedJob() {
+        read.remove("p<debit");
+        worked.remove("p<credit");
+        assertThat(violations(new Loss(0, 3, true)))
+                .containsExactly("input debit lacks its result", "the queue has dropped job p<credit");
+    }
+
+    @Test
+    void halfATransactionNeedsALossThatSplitsIt() {
+        read.remove("credit");
+        assertThat(violations(new Loss(0, 3, true))).isEmpty();
+        assertThat(violations(new Loss(0, 3, false))).containsExactly("entries-0 shows half of t");
+        assertThat(violations(new Loss(3, 4, true))).containsExactly("entries-0 shows half of t");
+    }
+
+    @Test
+    void aLossExcusesNoLaterRecord() {
+        history.add(new Event.SendInvoked("clerk", Ledger.NOTES, "note"));
+        history.add(new Event.SendKept("clerk", Ledger.NOTES, "note"));
+        read.clear();
+        assertThat(violations(new Loss(0, 3, false))).containsExactly("notes-0 lacks note, which was acknowledged");
+    }
+
+    private List<String> violations(Loss loss) {
+        return new Audit(history).violations(read, worked, loss);
+    }
+}
