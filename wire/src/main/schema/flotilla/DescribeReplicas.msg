@@ -66,6 +66,7 @@ response
       term           int32           # all earlier terms predate the recovery
       keptTerm       int32           # of the last entry that it kept; 0: none, or the log no longer shows which
       keptIndex      int64
+    diverged         bool tag 13     # it refuses its term's leader, which may lack its records, until an operator chooses
   omitted            int32 tag 0     # how many replicas a brief answer leaves out
   clusterId          string? = null tag 40   # null until it has joined one
   foreignCallers     []ForeignCaller tag 41  # brokers of other clusters that keep calling it

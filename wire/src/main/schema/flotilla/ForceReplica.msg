@@ -6,7 +6,7 @@ api 32021 ForceReplica versions 0 flexible 0+ forCommands
 request
   topicId       uuid
   partition     int32
-  term          int32      # of the replica, as shown; -1: it is not open
+  term          int32      # of the replica, as shown; -1: it is not open; -2: another copy was chosen, so it yields
   lastIndex     int64      # of its log, as shown
   highestTerm   int32 tag 0   # among the other replicas; the recovery skips past it
 

@@ -1,8 +1,8 @@
 package io.flotilla.sim;
 
-import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
 import io.flotilla.client.admin.ReplicaReports.Report;
+import io.flotilla.client.explain.History;
 import io.flotilla.client.explain.Recovery;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.ledger.Ledger;
@@ -10,7 +10,6 @@ import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
-import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
@@ -24,10 +23,12 @@ import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.OffsetCommitResponse;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -110,17 +111,21 @@ final class RestoreOperator extends ScriptedCluster {
                 }));
     }
 
-    /** Heals a cluster that may need {@code partition recover --all}. */
-    void healByHand() {
+    /**
+     * Heals a cluster that may need {@code partition recover --all}.
+     *
+     * @param choice picks from diverging histories, which come the latest first
+     */
+    void healByHand(Function<List<History>, History> choice) {
         waitedSeconds = 0;
         heal(() -> {
             if (++waitedSeconds % DEADLOCK_SECONDS == 0) {
-                recoverAll();
+                recoverAll(choice);
             }
         });
     }
 
-    private void recoverAll() {
+    private void recoverAll(Function<List<History>, History> choice) {
         SortedMap<Integer, Report> reports = new TreeMap<>();
         for (SimBroker broker : cluster.all()) {
             var response = call(
@@ -130,37 +135,33 @@ final class RestoreOperator extends ScriptedCluster {
             }
             reports.put(broker.id(), new Report.Answered(response));
         }
-        for (Recovery recovery : Recovery.needed(reports)) {
-            var chosen = recovery.chosen();
-            if (chosen != null) {
-                world.note("the operator recovers " + recovery.name() + " from broker " + recovery.survivor());
-                var request = ForceReplicaRequest.builder()
-                        .topicId(chosen.topicId())
-                        .partition(chosen.partition())
-                        .term(chosen.term())
-                        .lastIndex(chosen.lastIndex())
-                        .highestTerm(recovery.highestTerm())
-                        .build();
-                call(cluster.broker(recovery.survivor()), request, ForceReplicaResponse.class);
-            }
+        List<Recovery> needed = Recovery.needed(reports);
+        for (int i = 0; i < needed.size(); i++) {
+            Recovery shown = needed.get(i);
+            recover(
+                    shown.needsChoice()
+                            ? Recovery.needed(
+                                            reports,
+                                            choice.apply(shown.histories()).brokers())
+                                    .get(i)
+                            : shown);
         }
     }
 
-    /** Older copies may elect a leader that lacks what the newest knows to be committed. That replica stops, and the operator
-     * removes its log. Repeats from now on. */
-    void removeContradictedLogs() {
-        world.after(SimWorld.SECOND / 2, this::removeContradictedLogs);
-        for (SimBroker broker : cluster.running()) {
-            List<String> logs = broker.broker().replicas().all().stream()
-                    .filter(replica -> replica.isFailed() && replica.failure().contains("is committed here"))
-                    .map(Replica::name)
-                    .toList();
-            if (!logs.isEmpty()) {
-                world.note("the operator removes " + logs + " from " + broker.name());
-                broker.kill();
-                logs.forEach(broker.disk()::lose);
-                broker.start();
-            }
+    private void recover(Recovery recovery) {
+        var chosen = recovery.chosen();
+        if (chosen == null) {
+            return;
         }
+        world.note("the operator recovers " + recovery.name() + " from broker " + recovery.survivor());
+        if (recovery.keepsLeader() || force(recovery.survivor(), chosen, chosen.term(), recovery.highestTerm())) {
+            recovery.rolledBack().forEach((broker, replica) -> force(broker, replica, ReplicaCodes.YIELD_TERM, 0));
+        }
+    }
+
+    private boolean force(int broker, DescribeReplicasResponse.Replica seen, int term, int highestTerm) {
+        var request = new ForceReplicaRequest(seen.topicId(), seen.partition(), term, seen.lastIndex(), highestTerm);
+        var response = call(cluster.broker(broker), request, ForceReplicaResponse.class);
+        return response != null && response.errorCode() == ErrorCode.NONE.code();
     }
 }

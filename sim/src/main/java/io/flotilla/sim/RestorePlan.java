@@ -44,7 +44,9 @@ record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProduce
         RandomGenerator random = new SplittableRandom(~seed);
         int brokers = any(random, List.of(1, 3, 3, 4, 4));
         Copies copies = any(random, List.of(Copies.values()).subList(0, brokers == 1 ? 2 : Copies.values().length));
-        Undo undo = any(random, List.of(Undo.NEVER, Undo.NEVER, Undo.TOGETHER, Undo.NEVER));
+        // Without a recovery's term, brokers cannot tell the two histories apart, so the volumes must not meet.
+        Undo hasty = copies == Copies.DISTANT_SNAPSHOTS ? Undo.ONE_BY_ONE : Undo.NEVER;
+        Undo undo = any(random, List.of(Undo.NEVER, hasty, Undo.TOGETHER, hasty));
         return new RestorePlan(brokers, copies, any(random, List.of(Store.NOTHING)), random.nextInt(3) == 0, undo);
     }
 
@@ -59,13 +61,7 @@ record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProduce
 
     Map<String, String> topicSettings() {
         return store == Store.TIERS
-                ? Map.of(
-                        "remote.storage.enable",
-                        "true",
-                        "local.retention.bytes",
-                        keepsWholeLogs() ? "-2" : "1",
-                        "segment.ms",
-                        "2000")
+                ? Map.of("remote.storage.enable", "true", "local.retention.bytes", "1", "segment.ms", "2000")
                 : Map.of("backup.enable", String.valueOf(store == Store.BACKUPS));
     }
 
@@ -83,15 +79,7 @@ record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProduce
         properties.put("log.scrub.interval.ms", "30000");
         properties.put("log.cleaner.backoff.ms", "5000");
         properties.put("log.max.open.segments", "1000");
-        if (keepsWholeLogs()) {
-            properties.put("metadata.log.max.snapshot.interval.ms", "0");
-        }
         return properties;
-    }
-
-    /** Once a log starts after its recovery, brokers take an original volume for an old snapshot, and set its logs aside. */
-    private boolean keepsWholeLogs() {
-        return undo == Undo.ONE_BY_ONE;
     }
 
     int replicas() {

@@ -219,10 +219,9 @@ final class RestoreSimulation {
             operator.pass(random.nextInt(random.nextBoolean() ? 10 : 3_000));
         }
         if (plan.copies() == Copies.CLOSE_SNAPSHOTS) {
-            operator.removeContradictedLogs();
-            operator.healByHand();
+            operator.healByHand(histories -> histories.get(0));
             operator.pass(2_000); // A broker exits if it learns of its rollback late.
-            operator.healByHand();
+            operator.healByHand(histories -> histories.get(0));
         } else {
             operator.heal();
         }
@@ -251,7 +250,7 @@ final class RestoreSimulation {
             }
         }
         if (plan.undo() == Undo.ONE_BY_ONE) {
-            operator.healByHand();
+            operator.healByHand(histories -> histories.get(histories.size() - 1));
         } else {
             operator.heal();
         }

@@ -6,29 +6,35 @@ import io.flotilla.sim.RestorePlan.Copies;
 import io.flotilla.sim.RestorePlan.Store;
 import io.flotilla.sim.RestorePlan.Undo;
 import io.flotilla.sim.world.Variant;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Restores of all brokers. {@code -Dflotilla.sim.restores=COUNT} plays more seeds, and {@code -Dflotilla.sim.first=SEED} others. */
+/**
+ * Restores of all brokers. {@code -Dflotilla.sim.restores=COUNT} plays more seeds, {@code -Dflotilla.sim.first=SEED} others, and
+ * {@code -Dflotilla.sim.trace=true} prints what happens.
+ */
 class RestoreSimulationTest {
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
     private static final int COUNT = Integer.getInteger("flotilla.sim.restores", 1);
+    private static final boolean TRACE = Boolean.getBoolean("flotilla.sim.trace");
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
 
-    static LongStream seeds() {
-        return LongStream.range(FIRST, FIRST + COUNT);
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void seedsPass(long seed) {
-        assertPasses(seed, RestorePlan.draw(seed));
+    @Test
+    void seedsPass() {
+        List<String> failures = LongStream.range(FIRST, FIRST + COUNT)
+                .parallel()
+                .mapToObj(seed -> failure(seed, RestorePlan.draw(seed)))
+                .flatMap(Optional::stream)
+                .toList();
+        assertThat(failures).isEmpty();
     }
 
     @Tag("ci")
@@ -38,20 +44,23 @@ class RestoreSimulationTest {
         "3, SIMULTANEOUS_SNAPSHOTS, NOTHING, false, TOGETHER",
         "3, CLOSE_SNAPSHOTS, NOTHING, false, NEVER",
         "4, DISTANT_SNAPSHOTS, NOTHING, true, NEVER",
-        "3, DISTANT_SNAPSHOTS, NOTHING, false, TOGETHER"
+        "3, DISTANT_SNAPSHOTS, NOTHING, false, ONE_BY_ONE"
     })
     void eachKindOfRestorePasses(int brokers, Copies copies, Store store, boolean keepsProducers, Undo undo) {
-        assertPasses(1, new RestorePlan(brokers, copies, store, keepsProducers, undo));
+        assertThat(failure(1, new RestorePlan(brokers, copies, store, keepsProducers, undo)))
+                .isEmpty();
     }
 
-    private static void assertPasses(long seed, RestorePlan plan) {
-        SimResult result = RestoreSimulation.run(Seeds.options(seed), Variant.RIGHT, plan);
-        if (!result.passed()) {
-            RestoreSimulation.run(Seeds.options(seed).withTrace(), Variant.RIGHT, plan)
-                    .notes()
-                    .forEach(System.out::println);
-        }
-        assertThat(result.failure()).as("seed %d, %s", seed, plan).isNull();
-        assertThat(result.acknowledged()).isGreaterThan(20);
+    /** Prints each result at once, so that a long run shows its progress. */
+    private static Optional<String> failure(long seed, RestorePlan plan) {
+        SimOptions options = Seeds.options(seed);
+        SimResult result = RestoreSimulation.run(TRACE ? options.withTrace() : options, Variant.RIGHT, plan);
+        result.notes().forEach(System.out::println);
+        Optional<String> problem = result.passed()
+                ? Optional.of("too few records were acknowledged").filter(text -> result.acknowledged() <= 20)
+                : Optional.of(result.failure().getMessage());
+        String name = "seed %d, %s: ".formatted(seed, plan);
+        System.out.println(name + problem.orElse("passed"));
+        return problem.map(name::concat);
     }
 }

@@ -11,9 +11,12 @@ import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.message.ReplicaCodes;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What follows once brokers have found that their volumes were restored: who continues, and what is copied. */
 @Tag("ci")
@@ -124,6 +128,65 @@ class RestoredClusterTest {
         cluster.recover(3, replica(3, "t"));
         assertThat(awaitInSync("t", 3)).isEqualTo(end);
         assertThat(List.of(1, 2)).allMatch(id -> strays(id).stream().anyMatch(name -> name.startsWith("t-0")));
+    }
+
+    @Test
+    void afterAnUndetectedRestoreTheNewestReplicaKeepsItsRecordsAsideAndRejoins() {
+        cluster.start(3);
+        cluster.createTopic("t", 3, 1, 2);
+        writeForSeconds(3);
+        snapshot(1);
+        snapshot(2);
+        IntStream.range(0, 3).forEach(i -> put("t", "key", "only in the newest snapshot"));
+        IntStream.of(1, 2).forEach(id -> cluster.broker(id).kill());
+        cluster.broker(3).stopAtOnce();
+        cluster.runUntil(() -> !cluster.broker(3).isRunning());
+        restoreAndStart(1, 2);
+        long end = writeForSeconds(1);
+
+        start(3);
+
+        assertThat(awaitInSync("t", 3)).isEqualTo(end);
+        assertThat(recovered(3)).isZero();
+        assertThat(strays(3)).anyMatch(name -> name.startsWith("t-0"));
+    }
+
+    @Test
+    void originalVolumesThatReturnOneByOneUndoTheRestore() {
+        long end = restoreByMistake(true);
+
+        for (int id = 1; id <= 3; id++) {
+            restoreAndStart(id);
+            for (int second = 0; second < 8; second++) {
+                cluster.run(1_000);
+                start(1, 2, 3); // The originals show broker 3 that it was rolled back too, so it exits.
+            }
+        }
+
+        assertThat(awaitInSync("t", 3)).isEqualTo(end);
+        assertThat(awaitInSync("young", 3)).isEqualTo(1);
+        assertThat(List.of(1, 2, 3)).allMatch(id -> strays(id).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOriginalVolumeWaitsBesideALeaderUntilAnOperatorChooses(boolean choosesOriginal) {
+        long originalEnd = restoreByMistake(false);
+        restoreAndStart(3);
+        long recoveredEnd = writeForSeconds(8);
+        Replica original = replica(3, "t");
+        assertThat(original.logEndOffset()).isEqualTo(originalEnd);
+        assertThat(strays(3)).isEmpty();
+
+        if (choosesOriginal) {
+            cluster.recover(3, original, leader("t").term());
+        } else {
+            var request = new ForceReplicaRequest(original.id().topicId(), 0, ReplicaCodes.YIELD_TERM, 0, 0);
+            cluster.await(cluster.call(3, request, 0, ForceReplicaResponse.class, Function.identity()));
+        }
+
+        assertThat(awaitInSync("t", 3)).isEqualTo(choosesOriginal ? originalEnd : recoveredEnd);
+        assertThat(strays(choosesOriginal ? 2 : 3)).anyMatch(name -> name.startsWith("t-0"));
     }
 
     @Test
@@ -343,6 +406,26 @@ class RestoredClusterTest {
         cluster.start(brokers);
         cluster.createTopic("t", 1, 2, 3);
         writeForSeconds(3);
+    }
+
+    /** Restores all brokers, and leaves their original volumes in {@link #snapshots}. Returns the originals' end offset. */
+    private long restoreByMistake(boolean losesTopic) {
+        begin(3);
+        snapshotInTurn(1, 2, 3);
+        if (losesTopic) {
+            cluster.createTopic("young", 1, 2, 3);
+            put("young", "key", "value");
+        }
+        long end = writeForSeconds(2);
+        Map<Integer, MemoryFileSystem> originals = new HashMap<>();
+        IntStream.of(1, 2, 3)
+                .forEach(id -> originals.put(id, cluster.broker(id).disk().snapshot()));
+        restoreAndStart(1, 2, 3);
+        awaitInSync("t", 3);
+        awaitReady(3);
+        writeForSeconds(4);
+        snapshots.putAll(originals);
+        return end;
     }
 
     private void configure(Map<String, String> settings) {

@@ -24,6 +24,7 @@ import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +72,13 @@ public final class ForceReplicaHandler implements Handler<ForceReplicaRequest, F
         Replica replica = replicas.get(id);
         if (replica == null && (replicas.remains(id) == null || request.term() != NO_TERM)) {
             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no open replica here");
+        }
+        if (replica != null && request.term() == ReplicaCodes.YIELD_TERM) {
+            return replica.ask(() -> {
+                replica.yieldToLeaders();
+                return CompletableFuture.completedFuture(
+                        ForceReplicaResponse.builder().build());
+            });
         }
         boolean isMetadata = id.equals(PartitionId.METADATA);
         return (isMetadata ? context.loop().delay(CALLS_MS) : noteGoingOn(context.loop(), id))

@@ -169,6 +169,16 @@ final class GroupEvents implements GroupListener {
     }
 
     @Override
+    public boolean refusesLeader(int term) {
+        return rereplication.checkDiverged(term);
+    }
+
+    @Override
+    public boolean ignoresTerm(int term) {
+        return rereplication.refuses(term);
+    }
+
+    @Override
     public boolean takesEntries(AppendRequest request) {
         return rereplication.checkEntries(request);
     }

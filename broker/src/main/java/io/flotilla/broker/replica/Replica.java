@@ -366,6 +366,16 @@ public final class Replica extends ReplicaView {
         rolledBack = true;
     }
 
+    @Override
+    public boolean isDiverged() {
+        return onLoop(rereplication).refuses(group().core().term());
+    }
+
+    /** An operator has chosen another copy, so this one is set aside if it {@linkplain #isDiverged diverges}. */
+    public void yieldToLeaders() {
+        onLoop(rereplication).yieldToLeaders();
+    }
+
     /** Refuses producers until a majority of the partition's replicas votes again, so that no record is acknowledged on one disk. */
     public void awaitMajorityOfVoters() {
         onLoop(minInSync).awaitMajorityOfVoters();

@@ -254,6 +254,9 @@ public abstract class ReplicaView implements LedPartition {
         return rolledBack;
     }
 
+    /** Whether this replica refuses its term's leader, to keep records that the leader may lack. On the replica's loop. */
+    public abstract boolean isDiverged();
+
     /** What to answer where this replica cannot. */
     public final ErrorCode unavailable() {
         return failure != null ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_LEADER_OR_FOLLOWER;

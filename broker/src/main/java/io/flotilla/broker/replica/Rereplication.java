@@ -5,6 +5,8 @@ import io.flotilla.log.PartitionLog;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.message.AppendRequest;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a follower must drop its log and re-replicate it, because Raft alone would keep records or a manifest that the other
@@ -12,9 +14,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Rereplication {
+    private static final Logger LOG = LoggerFactory.getLogger(Rereplication.class);
+    private static final int NO_TERM = -1;
+
     private final Replica replica;
     private final PartitionLog log;
     private final RecoveryWatch recoveries = new RecoveryWatch();
+
+    /** Whether the log has continued with a leader's since it opened, or an operator has chosen another copy. */
+    private boolean yields;
+
+    /** The latest term whose leader this replica refuses; {@link #NO_TERM} if it {@link #yields}. */
+    private int refusedTerm = NO_TERM;
 
     Rereplication(Replica replica, PartitionLog log) {
         this.replica = replica;
@@ -70,6 +81,7 @@ final class Rereplication {
      * @return whether the replica may append the entries
      */
     boolean checkEntries(AppendRequest request) {
+        yieldToLeaders();
         if (log.lastIndex() == 0) {
             recoveries.began(request.term());
         } else if ((log.manifest().isUsed() || replica.config().tiering().uploads())
@@ -82,7 +94,41 @@ final class Rereplication {
     }
 
     /**
-     * Sets aside a log with entries that a forced recovery gave up, because it may be the last copy of acknowledged records. The
+     * Keeps a rolled-back log that diverges from the leader's. It may be an original that returns to undo a restore, and the
+     * originals would otherwise be set aside one after the other. So only an operator chooses between the two histories.
+     *
+     * @return whether the replica refuses the leader of this term
+     */
+    boolean checkDiverged(int term) {
+        if (yields
+                || !replica.isRolledBack()
+                || replica.lastLedTerm() > 0
+                || !replica.quorum().isForgetful()) {
+            return false;
+        }
+        refusedTerm = term;
+        replica.shard
+                .logThrottle()
+                .log(
+                        LOG.atWarn(),
+                        "{} may have records that its leader lacks, as on an original volume after a restore. It keeps them and waits. Put"
+                                + " the other original volumes back too, or choose a history with `flotilla partition recover --all`",
+                        replica.name());
+        return true;
+    }
+
+    boolean refuses(int term) {
+        return term == refusedTerm;
+    }
+
+    /** From now on, a log that diverges is set aside. */
+    void yieldToLeaders() {
+        yields = true;
+        refusedTerm = NO_TERM;
+    }
+
+    /**
+     * Sets aside a log with entries that a recovery or a restore gave up, because it may be the last copy of acknowledged records. The
      * metadata log is truncated instead, unless the broker has acted on those entries.
      *
      * @return whether the replica keeps its log
@@ -91,12 +137,13 @@ final class Rereplication {
         if (!committed && replica.id().equals(PartitionId.METADATA)) {
             return true;
         }
-        replica.beginAnew("it may have entries that a forced recovery gave up, so it is re-replicated");
+        replica.beginAnew("it may have entries that a forced recovery or a restore gave up, so it is re-replicated");
         return false;
     }
 
     /** A snapshot has replaced the log, so earlier recoveries no longer matter. */
     void snapshotInstalled() {
+        yieldToLeaders();
         recoveries.began(replica.group().core().term());
     }
 }

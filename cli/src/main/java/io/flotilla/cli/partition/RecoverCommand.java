@@ -53,7 +53,7 @@ final class RecoverCommand implements Runnable {
             description = "The partitions; __cluster_metadata-0 is the cluster's metadata.")
     private List<String> partitions = new ArrayList<>();
 
-    @Option(names = "--all", description = "All partitions that have lost their majority.")
+    @Option(names = "--all", description = "All partitions that have lost their majority, or whose copies diverge.")
     private boolean all;
 
     @Option(
@@ -133,8 +133,8 @@ final class RecoverCommand implements Runnable {
         requireChoices(needed);
         List<Recovery> rest = new ArrayList<>(needed);
         if (needed.get(0).isMetadata() && needed.get(0).survivor() >= 0) {
-            force(reports, rest.remove(0));
-            if (!needed.get(0).beginsAnew()) {
+            recover(reports, rest.remove(0));
+            if (!needed.get(0).beginsAnew() && !needed.get(0).keepsLeader()) {
                 RecoveryFormat.printAfterMetadata(out());
             }
             // Brokers that were started without metadata open their other replicas only now.
@@ -149,7 +149,7 @@ final class RecoverCommand implements Runnable {
             } else if (all && (recovery.isPremature() || givesUpMuch(recovery) && !isAmong(needed, recovery))) {
                 unsaid.add(recovery.name());
             } else {
-                force(reports, recovery);
+                recover(reports, recovery);
             }
         }
         if (!failed.isEmpty()) {
@@ -181,6 +181,17 @@ final class RecoverCommand implements Runnable {
     /** Whether somebody has been told of it before it is done. */
     private static boolean isAmong(List<Recovery> told, Recovery recovery) {
         return told.stream().anyMatch(other -> other.name().equals(recovery.name()));
+    }
+
+    private void recover(ReplicaReports reports, Recovery recovery) {
+        if (recovery.keepsLeader()) {
+            out().printf("%s: keeps its leader. The copies that diverge become stray logs.%n", recovery.name());
+            out().flush();
+        } else {
+            force(reports, recovery);
+        }
+        // Last, or they could yield to the leader whose history the operator gives up.
+        recovery.rolledBack().forEach(reports::yieldToLeader);
     }
 
     private void force(ReplicaReports reports, Recovery recovery) {

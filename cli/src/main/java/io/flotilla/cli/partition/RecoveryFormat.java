@@ -35,7 +35,9 @@ final class RecoveryFormat {
 
     private static void print(Recovery recovery, PrintWriter out) {
         out.printf("%s%s%n", recovery.name(), recovery.isMetadata() ? ", the cluster's metadata" : "");
-        out.println("  " + recovery.quorum());
+        if (!recovery.quorum().isEmpty()) {
+            out.println("  " + recovery.quorum());
+        }
         if (recovery.histories().size() > 1) {
             printHistories(recovery, out);
             return;
@@ -113,6 +115,8 @@ final class RecoveryFormat {
         table.print(out);
         if (recovery.needsChoice()) {
             out.println("  Choose one: name its brokers with --history-of.");
+        } else if (recovery.keepsLeader()) {
+            out.println("  Keeps its leader, which has the chosen history.");
         } else {
             out.printf("  Recovers from: broker %d, which has most of the chosen history.%n", recovery.survivor());
         }

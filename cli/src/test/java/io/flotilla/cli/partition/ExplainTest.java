@@ -329,7 +329,8 @@ class ExplainTest {
                 topic.lost(),
                 topic.untold(),
                 topic.histories(),
-                topic.highestTerm());
+                topic.highestTerm(),
+                topic.rolledBack());
 
         assertThat(advice(metadata, true)).contains("may be incomplete", "recover __cluster_metadata-0 alone");
         assertThat(advice(metadata, false)).doesNotContain("may be incomplete");
@@ -406,6 +407,25 @@ class ExplainTest {
 
         now.with(3, open(term, -1, 80).gaps(List.of(new Gap(term, 2, 70))));
         assertThat(recovery()).contains("Recovers from: broker 3").doesNotContain("diverge");
+    }
+
+    @Test
+    void recoveryOffersTheHistoryOfAReplicaThatRefusesALiveLeader() {
+        Replica.Builder original = open(7, -1, 60).lastTerm(2).forgetful(true).rolledBack(true);
+        now.with(1, open(7, 1, 80).role((byte) ReplicaCodes.Role.LEADER.ordinal()))
+                .with(2, open(7, 1, 80))
+                .with(3, original);
+        assertThat(recovery()).contains("nothing to recover");
+
+        now.with(3, original.diverged(true));
+        assertThat(recovery())
+                .containsPattern("recovered +brokers 1, 2 ")
+                .containsPattern("original +broker 3 ")
+                .contains("Choose one");
+        assertThat(recovery(3)).contains("Recovers from: broker 3");
+        assertThat(recovery(2)).contains("Keeps its leader");
+        assertThat(Recovery.needed(now.reports(), Set.of(2)).get(0).rolledBack())
+                .containsOnlyKeys(3);
     }
 
     @Test

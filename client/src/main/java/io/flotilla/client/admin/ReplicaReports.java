@@ -13,6 +13,7 @@ import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.ReplicaCodes;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -105,10 +106,19 @@ public final class ReplicaReports {
      * @return the term in which it leads now, and the end of what it serves
      */
     public ForceReplicaResponse force(int broker, DescribeReplicasResponse.Replica seen, int highestTerm) {
+        return force(broker, seen, seen.term(), highestTerm);
+    }
+
+    /** Lets a broker set its replica aside if that diverges from the leader's log. */
+    public void yieldToLeader(int broker, DescribeReplicasResponse.Replica seen) {
+        force(broker, seen, ReplicaCodes.YIELD_TERM, 0);
+    }
+
+    private ForceReplicaResponse force(int broker, DescribeReplicasResponse.Replica seen, int term, int highestTerm) {
         ForceReplicaRequest request = ForceReplicaRequest.builder()
                 .topicId(seen.topicId())
                 .partition(seen.partition())
-                .term(seen.term())
+                .term(term)
                 .lastIndex(seen.lastIndex())
                 .highestTerm(highestTerm)
                 .build();

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,6 +19,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record History(SortedSet<Integer> brokers, Replica best) {
+    /** Like {@link #of}, for a group with a majority: the replicas that refuse its leader come last. */
+    static List<History> besideLeader(Map<Integer, Replica> replicas) {
+        Map<Integer, Replica> following = new TreeMap<>(replicas);
+        following.values().removeIf(Replica::diverged);
+        Map<Integer, Replica> refusing = new TreeMap<>(replicas);
+        refusing.keySet().removeAll(following.keySet());
+        return Stream.concat(of(following).stream(), of(refusing).stream()).toList();
+    }
+
     /** Groups the open replicas that have entries, the latest history first. A copy that fits several joins the latest. */
     static List<History> of(Map<Integer, Replica> replicas) {
         List<Map.Entry<Integer, Replica>> copies = new ArrayList<>(replicas.entrySet());

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  *
  * @param topic the partition's topic
  * @param partition its number
- * @param quorum the arithmetic that has failed, in words
+ * @param quorum the arithmetic that has failed, in words; empty if the partition only has replicas that refuse its leader
  * @param survivors the replicas that are left, by broker; those that have lost some or all of what they had only if they still
  *     have more of the log than all others; and those that are damaged only where all others are empty
  * @param survivor the broker of the one that has most of the log, or -1 when none is left or the operator {@linkplain #needsChoice must choose}
@@ -28,6 +28,7 @@ import java.util.TreeSet;
  * @param untold brokers that may have a replica and do not tell
  * @param histories several if the copies diverge across an earlier recovery; the survivors then belong to the chosen one
  * @param highestTerm among the replicas that answer
+ * @param rolledBack by broker, the replicas that keep a diverging log until they are told to yield
  */
 public record Recovery(
         String topic,
@@ -38,7 +39,8 @@ public record Recovery(
         SortedSet<Integer> lost,
         SortedSet<Integer> untold,
         List<History> histories,
-        int highestTerm) {
+        int highestTerm,
+        Map<Integer, Replica> rolledBack) {
     private static final String METADATA = "__cluster_metadata";
 
     /** As in an election: the later last term wins, then the longer log (Raft section 5.4.1). */
@@ -58,6 +60,11 @@ public record Recovery(
     /** Whether the copies diverge, and the operator has not chosen one history. */
     public boolean needsChoice() {
         return histories.size() > 1 && survivor == Situation.NOBODY;
+    }
+
+    /** Whether the operator has chosen the history that a majority serves, so that no replica needs to be forced. */
+    public boolean keepsLeader() {
+        return quorum.isEmpty() && survivor != Situation.NOBODY && !chosen().diverged();
     }
 
     /** The replica that would go on. */
@@ -86,7 +93,7 @@ public record Recovery(
                 && !untold.isEmpty();
     }
 
-    /** All partitions that have lost their majority, the cluster's metadata first. */
+    /** All partitions that have lost their majority or whose copies diverge, the cluster's metadata first. */
     public static List<Recovery> needed(SortedMap<Integer, Report> reports) {
         return needed(reports, Set.of());
     }
@@ -105,7 +112,7 @@ public record Recovery(
         List<Recovery> needed = new ArrayList<>();
         for (Replica replica : known) {
             Situation situation = new Situation(replica.topic(), replica.partition(), reports);
-            if (isLost(situation)) {
+            if (isLost(situation) || situation.replicas().values().stream().anyMatch(Replica::diverged)) {
                 needed.add(of(replica.topic(), replica.partition(), situation, preferred));
             }
         }
@@ -121,7 +128,8 @@ public record Recovery(
     }
 
     private static Recovery of(String topic, int partition, Situation situation, Set<Integer> preferred) {
-        List<History> histories = History.of(situation.replicas());
+        List<History> histories =
+                isLost(situation) ? History.of(situation.replicas()) : History.besideLeader(situation.replicas());
         Map<Integer, Replica> candidates = new TreeMap<>(situation.replicas());
         if (histories.size() > 1) {
             List<History> named = histories.stream()
@@ -149,8 +157,20 @@ public record Recovery(
         untold.remove(survivor);
         int highestTerm =
                 situation.replicas().values().stream().mapToInt(Replica::term).reduce(0, Math::max);
+        Map<Integer, Replica> rolledBack = new TreeMap<>(situation.replicas());
+        rolledBack.values().removeIf(replica -> !replica.rolledBack());
+        rolledBack.remove(survivor);
         return new Recovery(
-                topic, partition, String.join(" ", quorums), survivors, survivor, lost, untold, histories, highestTerm);
+                topic,
+                partition,
+                String.join(" ", quorums),
+                survivors,
+                survivor,
+                lost,
+                untold,
+                histories,
+                highestTerm,
+                rolledBack);
     }
 
     private static Map<Integer, Replica> survivors(

@@ -102,6 +102,11 @@ final class ReplicaFindings {
                                             .formatted(broker)
                                     + " the partition.",
                             null));
+                } else if (replica.diverged()) {
+                    findings.add(new Finding(
+                            "Broker %d may have records that the leader lacks, as on an original volume after a restore. It waits."
+                                    .formatted(broker),
+                            "flotilla partition recover --all shows both histories, and lets you choose"));
                 } else if (replica.forgetful()) {
                     findings.add(new Finding(
                             "Broker %d has lost records that its replica acknowledged, so it does not vote until the leader"

@@ -45,6 +45,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         CLOCK_SKEW(Severity.WARNING, "Correct the clock, and check NTP on all brokers. No restart is needed."),
         UNDER_REPLICATED(Severity.WARNING, Kind.EXPLAIN),
         REPLICAS_STOPPED(Severity.WARNING, Kind.EXPLAIN),
+        REPLICAS_DIVERGED(
+                Severity.WARNING,
+                "To undo a restore, put all original volumes back. `flotilla partition recover --all` shows both histories; see docs/operate/undo-restore.md."),
         DISK_FAILED(Severity.WARNING, "Replace the disk and restart the broker; see docs/operate/recovery.md."),
         DISK_FILLING(Severity.WARNING, "Free space, shorten retention or add a broker."),
         DISK_SLOW(

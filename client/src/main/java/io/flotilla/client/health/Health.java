@@ -38,6 +38,7 @@ public record Health(List<Finding> findings) {
             BrokerChecks::unread,
             PartitionChecks::replication,
             PartitionChecks::corruption,
+            PartitionChecks::divergence,
             PartitionChecks::transactions,
             PartitionChecks::queues,
             PartitionChecks::moves,

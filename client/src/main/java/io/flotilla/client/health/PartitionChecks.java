@@ -93,6 +93,13 @@ final class PartitionChecks {
                 reported(cluster, replica -> replica.loss() != null));
     }
 
+    static Stream<Finding> divergence(ClusterState cluster) {
+        return about(
+                Kind.REPLICAS_DIVERGED,
+                "Replicas wait with records that their leaders may lack",
+                reported(cluster, Replica::diverged));
+    }
+
     static Stream<Finding> transactions(ClusterState cluster) {
         return about(
                 Kind.TRANSACTION_STUCK,

@@ -233,6 +233,15 @@ class HealthTest {
     }
 
     @Test
+    void aReplicaThatRefusesItsLeaderIsReported() {
+        reports.add(open().forgetful(true).rolledBack(true).build());
+        assertThat(kinds()).isEmpty();
+
+        reports.add(open().forgetful(true).rolledBack(true).diverged(true).build());
+        assertThat(kinds()).containsExactly(Kind.REPLICAS_DIVERGED);
+    }
+
+    @Test
     void aBrokerCanStopIfEveryPartitionStaysWritable() {
         assertThat(stoppable(partition(1, "123", "123", 2))).containsExactly(1, 2, 3, 4);
         assertThat(stoppable(partition(1, "123", "12", 1))).containsExactly(3, 4);

@@ -83,29 +83,47 @@ final class Following {
         return 0;
     }
 
-    /** See {@link RaftCore#supersededIndex}. */
-    long supersededIndex(RaftMessage message) {
-        if (!replica.isForgetful()
-                || message.term() < replica.term()
-                || !RecoveryTerms.isRecoveryBetween(log.lastTerm(), message.term())) {
-            return 0;
+    /** See {@link RaftCore#conflictWith}. */
+    LogConflict conflictWith(RaftMessage message) {
+        if (message.term() < replica.term() || log.lastIndex() == 0) {
+            return null;
         }
-        if (message instanceof SnapshotRequest snapshot
+        boolean missedRecovery =
+                replica.isForgetful() && RecoveryTerms.isRecoveryBetween(log.lastTerm(), message.term());
+        if (missedRecovery
+                && message instanceof SnapshotRequest snapshot
                 && (contradicts(snapshot.lastIndex(), snapshot.lastTerm()) || mayHideConflict(snapshot))) {
             // A snapshot does not show where the histories split, so that may be among the committed entries.
-            return Math.min(snapshot.lastIndex(), log.commitIndex() > 0 ? log.commitIndex() : log.lastIndex());
+            long index = Math.min(snapshot.lastIndex(), log.commitIndex() > 0 ? log.commitIndex() : log.lastIndex());
+            return conflictAt(index, snapshot.lastTerm());
         }
         if (message instanceof AppendRequest request) {
-            if (contradicts(request.prevIndex(), request.prevTerm())) {
-                return request.prevIndex();
-            }
-            for (EntryRef entry : request.entries()) {
-                if (contradicts(entry.firstIndex(), entry.term())) {
-                    return entry.firstIndex();
-                }
+            // Without a recovery, Raft truncates what is uncommitted. One of two voters has helped to elect the leader,
+            // so it stops.
+            boolean isPair = replica.configuration().voters().size() == 2;
+            return conflictUpTo(missedRecovery ? log.lastIndex() : isPair ? 0 : log.commitIndex(), request);
+        }
+        return null;
+    }
+
+    private LogConflict conflictUpTo(long limit, AppendRequest request) {
+        if (request.prevIndex() <= limit && contradicts(request.prevIndex(), request.prevTerm())) {
+            return conflictAt(request.prevIndex(), request.prevTerm());
+        }
+        List<EntryRef> entries = request.entries();
+        for (int i = 0; i < entries.size() && entries.get(i).firstIndex() <= limit; i++) {
+            EntryRef entry = entries.get(i);
+            if (contradicts(entry.firstIndex(), entry.term())) {
+                return conflictAt(entry.firstIndex(), entry.term());
             }
         }
-        return 0;
+        return null;
+    }
+
+    private LogConflict conflictAt(long index, int leaderTerm) {
+        boolean committed = index <= log.commitIndex();
+        return new LogConflict(
+                index, committed, committed || RecoveryTerms.isRecoveryBetween(log.lastTerm(), leaderTerm));
     }
 
     /** A snapshot beyond this log's end includes its committed entries only if it ends in the same history, in no earlier term. */

@@ -224,9 +224,16 @@ public final class RaftCore implements QuorumView {
         roles.learnRecovery(term);
     }
 
-    /** An index whose entry a forced recovery gave up, as a leader's message shows or its snapshot may hide; otherwise 0. */
-    public long supersededIndex(RaftMessage message) {
-        return following.supersededIndex(message);
+    /** The conflict that a leader's message shows and that truncation must not settle, or null. Ask before {@link #step}. */
+    public LogConflict conflictWith(RaftMessage message) {
+        return following.conflictWith(message);
+    }
+
+    /** Tells a leader that this forgetful replica does not count, and does not follow it. The host must drop that term's messages. */
+    public void refuseLeader(int leader, int term) {
+        roles.becomeFollower(term, leader);
+        following.acknowledge();
+        replica.forgetLeader();
     }
 
     private String obstacleToDecidingAlone() {

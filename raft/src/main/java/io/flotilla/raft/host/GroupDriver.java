@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.raft.core.Envelope;
 import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.LogConflict;
 import io.flotilla.raft.core.LogMark;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Ready;
@@ -151,7 +152,7 @@ final class GroupDriver {
                 succession.askedForVote(request);
             }
             input(() -> {
-                if (isSupersededBy(step)) {
+                if (listener.ignoresTerm(step.term()) || isSupersededBy(from, step)) {
                     return;
                 }
                 if (step instanceof AppendRequest request) {
@@ -173,9 +174,13 @@ final class GroupDriver {
         }
     }
 
-    private boolean isSupersededBy(RaftMessage message) {
-        long index = core.supersededIndex(message);
-        return index > 0 && !listener.keepsLogWhenSuperseded(index <= core.commitIndex());
+    private boolean isSupersededBy(int leader, RaftMessage message) {
+        LogConflict conflict = core.conflictWith(message);
+        if (conflict != null && conflict.diverges() && listener.refusesLeader(message.term())) {
+            core.refuseLeader(leader, message.term());
+            return true;
+        }
+        return conflict != null && !listener.keepsLogWhenSuperseded(conflict.committed());
     }
 
     private void append(int from, AppendRequest received, int bytes) {

@@ -39,13 +39,27 @@ public interface GroupListener {
     }
 
     /**
-     * A forced recovery gave up entries of this log, or may have.
+     * A forced recovery or a restore of most replicas gave up entries of this log, or may have.
      *
      * @param committed whether this replica knows them to be committed; it cannot keep its log then
      * @return true to truncate them; false to drop the leader's message and replace the replica with an empty one
      */
     default boolean keepsLogWhenSuperseded(boolean committed) {
         return !committed;
+    }
+
+    /**
+     * The log {@linkplain io.flotilla.raft.core.LogConflict#diverges diverges} from that of this term's leader.
+     *
+     * @return true to leave the log as it is and refuse the leader; only for a forgetful replica
+     */
+    default boolean refusesLeader(int term) {
+        return false;
+    }
+
+    /** Whether the replica still {@linkplain #refusesLeader refuses} this term's leader. It then drops the term's messages. */
+    default boolean ignoresTerm(int term) {
+        return false;
     }
 
     /** Whether the log may continue with a request that has new entries. If not, the listener must have the replica replaced. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.EntryKind;
 import io.flotilla.raft.message.EntryRef;
+import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.message.SnapshotRequest;
 import io.flotilla.raft.message.VoteRequest;
 import io.flotilla.raft.message.VoteResponse;
@@ -228,16 +229,16 @@ class ForcedConfigurationTest {
         old.step(2, AppendRequest.probe(1, 2, 1, 2));
         old.learnRecovery(term);
         drain(old);
-        assertThat(old.supersededIndex(AppendRequest.probe(term, 2, 1, 0))).isZero();
-        assertThat(old.supersededIndex(AppendRequest.probe(term, 3, term, 0))).isZero();
-        assertThat(old.supersededIndex(AppendRequest.probe(term, 2, term, 0))).isEqualTo(2);
-        assertThat(old.supersededIndex(new SnapshotRequest(term, 9, 1, old.configuration(), 0, 1, 0, 0)))
+        assertThat(conflictIndex(old, AppendRequest.probe(term, 2, 1, 0))).isZero();
+        assertThat(conflictIndex(old, AppendRequest.probe(term, 3, term, 0))).isZero();
+        assertThat(conflictIndex(old, AppendRequest.probe(term, 2, term, 0))).isEqualTo(2);
+        assertThat(conflictIndex(old, new SnapshotRequest(term, 9, 1, old.configuration(), 0, 1, 0, 0)))
                 .isZero();
-        assertThat(old.supersededIndex(new SnapshotRequest(term, 9, term, old.configuration(), 0, 1, 0, 0)))
+        assertThat(conflictIndex(old, new SnapshotRequest(term, 9, term, old.configuration(), 0, 1, 0, 0)))
                 .as("a snapshot from after the recovery hides where the histories split")
                 .isPositive();
         old.compacted(3);
-        assertThat(old.supersededIndex(AppendRequest.probe(term, 1, term, 0)))
+        assertThat(conflictIndex(old, AppendRequest.probe(term, 1, term, 0)))
                 .as("before the log's start")
                 .isEqualTo(1);
     }
@@ -251,10 +252,39 @@ class ForcedConfigurationTest {
         long last = old.lastIndex();
         assertThat(last).isGreaterThan(old.commitIndex());
 
-        assertThat(old.supersededIndex(new SnapshotRequest(term, last, term, old.configuration(), 0, 1, 0, 0)))
+        assertThat(conflictIndex(old, new SnapshotRequest(term, last, term, old.configuration(), 0, 1, 0, 0)))
                 .isEqualTo(old.commitIndex());
-        assertThat(old.supersededIndex(new SnapshotRequest(term, last, 1, old.configuration(), 0, 1, 0, 0)))
+        assertThat(conflictIndex(old, new SnapshotRequest(term, last, 1, old.configuration(), 0, 1, 0, 0)))
                 .as("a snapshot of the same history")
                 .isZero();
+    }
+
+    @Test
+    void onlyALogThatReachesPastTheRecoveryDiverges() {
+        RaftCore old = survivor();
+        int term = RecoveryTerms.next(1, 0);
+        old.learnRecovery(term);
+        drain(old);
+        long last = old.lastIndex();
+        assertThat(old.conflictWith(AppendRequest.probe(term, last, term, 0)))
+                .isEqualTo(new LogConflict(last, false, true));
+        assertThat(old.conflictWith(AppendRequest.probe(term, last, 2, 0)))
+                .as("a former leader's tail, which an election before the recovery gave up")
+                .isEqualTo(new LogConflict(last, false, false));
+    }
+
+    @Test
+    void withoutARecoveryOnlyCommittedEntriesConflict() {
+        RaftCore core = survivor();
+        assertThat(core.conflictWith(AppendRequest.probe(2, 2, 2, 0))).isNull();
+        core.step(2, AppendRequest.probe(1, 2, 1, 2));
+        drain(core);
+        assertThat(core.conflictWith(AppendRequest.probe(2, 2, 1, 0))).isNull();
+        assertThat(core.conflictWith(AppendRequest.probe(2, 2, 2, 0))).isEqualTo(new LogConflict(2, true, true));
+    }
+
+    private static long conflictIndex(RaftCore core, RaftMessage message) {
+        LogConflict conflict = core.conflictWith(message);
+        return conflict == null ? 0 : conflict.index();
     }
 }

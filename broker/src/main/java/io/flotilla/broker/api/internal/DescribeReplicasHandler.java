@@ -149,6 +149,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
         return replica.isFailed()
                 || problem(replica) != null
                 || replica.loss() != null
+                || replica.isDiverged()
                 || !replica.transactions().open().isEmpty();
     }
 
@@ -265,6 +266,7 @@ public final class DescribeReplicasHandler implements Handler<DescribeReplicasRe
                 .syncedIndex(status.durableIndex())
                 .lastIndex(status.lastIndex())
                 .lastTerm(status.lastTerm())
+                .diverged(replica.isDiverged())
                 .gaps(replica.isLeading() ? List.of() : gaps(replica))
                 .logStartOffset(replica.logStartOffset())
                 .highWatermark(replica.highWatermark())
