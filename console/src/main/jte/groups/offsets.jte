@@ -8,7 +8,7 @@
 @import java.time.Duration
 @param Visit visit
 @param GroupPages.Details model
-!{Group group = model.group(); Trend trend = model.trend(); Paging<Group.Progress> paging = Paging.of(visit, group.partitions());}
+!{Group group = model.group(); Trend trend = model.verdict().trend(); Paging<Group.Progress> paging = Paging.of(visit, group.partitions());}
 @template.groups.frame(visit = visit, group = group, content = @`
   <div class="stack" id="offsets" data-live="3000">
     @template.groups.verdict(verdict = model.verdict())

@@ -46,9 +46,9 @@ public final class GroupPages {
         }
     }
 
-    /** One group with its recent lag, the verdict on it, and what the records of a share group are doing. */
+    /** One group with the verdict on it, and what the records of a share group are doing. */
     public record Details(
-            Group group, Trend trend, Verdict verdict, DeadLetterCount dead, List<ExpiredUnread> expired) {
+            Group group, Verdict verdict, DeadLetterCount dead, List<ExpiredUnread> expired) {
         public Backlog backlog() {
             return verdict.backlog();
         }
@@ -147,11 +147,10 @@ public final class GroupPages {
 
     private static Details details(Visit visit) {
         Group group = find(visit);
-        Trend trend = LagHistory.observe(visit, group);
         List<ExpiredUnread> expired = ExpiredUnread.of(visit.client(), group.id());
         DeadLetterCount dead =
                 group.type() == GroupType.SHARE ? deadLetters(visit, group.id()) : DeadLetterCount.UNKNOWN;
-        return new Details(group, trend, Verdict.observe(visit, group), dead, expired);
+        return new Details(group, Verdict.observe(visit, group), dead, expired);
     }
 
     private static DeadLetterCount deadLetters(Visit visit, String id) {
@@ -180,7 +179,6 @@ public final class GroupPages {
         String id = visit.text("id");
         visit.requireConfirmation(id);
         new Groups(visit.client()).delete(id);
-        LagHistory.of(visit).forget(id);
         return visit.done("/groups", "Deleted group " + id + ".");
     }
 }

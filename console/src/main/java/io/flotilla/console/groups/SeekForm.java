@@ -81,7 +81,6 @@ public final class SeekForm {
         } else {
             seek = seek.applyLive(WAIT);
         }
-        LagHistory.of(visit).forget(group.id());
         return visit.done(
                 Links.group(group.id()),
                 "Set the offsets of " + Formats.count(seek.steps().size(), "partition") + "."

@@ -17,11 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The explanation of a group. A session's pages share it, and each reload adds a sample, so no request waits.
- */
+/** A group's explanation and recent lag. A session's pages share it, and each reload adds a sample, so no request waits. */
 @NullMarked
-public record Verdict(GroupExplanation explanation, Backlog backlog, Samples samples) {
+public record Verdict(GroupExplanation explanation, Backlog backlog, Samples samples, Trend trend) {
     private static final Duration MAX_AGE = Duration.ofDays(1);
     private static final int MAX_GROUPS = 2 * Paging.SIZE;
     private static final long REUSE_MS = 15_000;
@@ -53,7 +51,13 @@ public record Verdict(GroupExplanation explanation, Backlog backlog, Samples sam
         Verdict last = kept.get(group.id());
         GroupObserver.Result result =
                 new GroupObserver(visit.client()).observe(last == null ? Samples.NONE : last.samples(), group);
-        Verdict verdict = new Verdict(result.explanation(), result.backlog(), result.samples());
+        Trend trend = last == null ? Trend.NONE : last.trend();
+        Long lag = group.lag();
+        // A sum that lacks partitions would look like progress.
+        if (lag != null && !group.lacksEnds()) {
+            trend = trend.plus(new Trend.Sample(result.samples().last().atMs(), lag));
+        }
+        Verdict verdict = new Verdict(result.explanation(), result.backlog(), result.samples(), trend);
         kept.put(group.id(), verdict);
         return verdict;
     }
