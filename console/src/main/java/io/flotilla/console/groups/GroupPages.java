@@ -47,8 +47,7 @@ public final class GroupPages {
     }
 
     /** One group with the verdict on it, and what the records of a share group are doing. */
-    public record Details(
-            Group group, Verdict verdict, DeadLetterCount dead, List<ExpiredUnread> expired) {
+    public record Details(Group group, Verdict verdict, DeadLetterCount dead, List<ExpiredUnread> expired) {
         public Backlog backlog() {
             return verdict.backlog();
         }

@@ -79,6 +79,11 @@ final class LauncherTest {
         assertThat(atTerminal("set -m; bin/flotilla version; true"))
                 .contains("terminal.stdout")
                 .doesNotContain(script);
+        // The shell replaces itself with its last command: under `docker exec -it`, and under `ssh -t`.
+        assertThat(atTerminal("SSH_TTY=/dev/null exec bin/flotilla version")).doesNotContain(script);
+        assertThat(atTerminal("SSH_TTY=$(tty) exec bin/flotilla version")).contains(script);
+        assertThat(atTerminal("set -m; SSH_TTY=$(tty) bin/flotilla version; true"))
+                .doesNotContain(script);
     }
 
     private String atTerminal(String line) {
