@@ -31,6 +31,7 @@ response
     kind           string          # a finding of the health check, such as BACKUP_LOST
     partition      string          # such as orders-0; empty if it concerns no partition
     message        string
+    supersededMs   int64 tag 0     # when the history that it names was superseded
   undoable         []Deletion tag 20  # of the partitions that it leads; the metadata leader adds deleted topics
     topic          string
     cause          string          # in words

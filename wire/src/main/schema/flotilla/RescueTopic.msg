@@ -12,6 +12,7 @@ request
   dryRun             bool
   retentionMs        int64 = -1 tag 0  # of the new topic
   retentionBytes     int64 = -1 tag 1
+  supersededMs       int64 tag 2   # as in RestoreTopic; the highest value stands for the last superseded history
 response
   errorCode          int16
   errorMessage       string? = null

@@ -7,6 +7,7 @@ request
   backupId           uuid
   beforeTopics       bool          # restore users, ACLs and the cluster's settings
   afterTopics        bool          # restore the rest. With neither, the request changes nothing
+  supersededMs       int64 tag 0   # as in RestoreTopic
 
 response
   errorCode          int16
@@ -39,6 +40,7 @@ request
   topicId            uuid          # of its _schemas; zero if that is not listed
   dryRun             bool
   beforeRecovery     bool  tag 0   # as in RestoreTopic
+  supersededMs       int64 tag 1   # as in RestoreTopic
 
 response
   errorCode          int16

@@ -11,6 +11,7 @@ request
   beforeRecovery     bool  tag 1   # prefer the copies that forced recoveries have superseded
   newestOffsets      bool  tag 2   # do not rewind groups to the saved records
   keepExpired        bool  tag 3   # set retention.ms=-1
+  supersededMs       int64 tag 4   # prefer the records, settings and offsets that were superseded at about this time
 response
   errorCode          int16
   errorMessage       string? = null

@@ -196,7 +196,7 @@ class TeamBackupsTest {
 
     private static short rescue(String name, String from, String idOf) {
         return alice.call(new RescueTopicRequest(
-                        name, from, IDS.get(idOf), "sales.taken", true, (short) -1, false, 86_400_000, -1))
+                        name, from, IDS.get(idOf), "sales.taken", true, (short) -1, false, 86_400_000, -1, 0))
                 .errorCode();
     }
 

@@ -53,6 +53,20 @@ public final class LogBackup {
         return last >= log.logEndOffset() || log.termAt(log.indexOf(last)) != copy.lastEpoch();
     }
 
+    /**
+     * Whether a save in the object store belongs to another history than this log. A predecessor had a lower term than the leader, and
+     * saved only committed records, which the log still has from that term or earlier ones. Ask before the leader's own first save.
+     *
+     * @param savedTerm of the leader that saved
+     * @param endOffset after the last record that it had
+     */
+    public boolean isForeign(int savedTerm, long endOffset, int leaderTerm) {
+        long last = endOffset - 1;
+        return savedTerm >= leaderTerm
+                || last >= log.logEndOffset()
+                || (last >= log.localStartOffset() && log.termAt(log.indexOf(last)) > savedTerm);
+    }
+
     /** Whether a copy may need a tombstone or marker that this log no longer has; see {@link LogPurges}. */
     public boolean isStale(Generation copy) {
         return store.rules().isBackupStale(Math.max(copy.endOffset(), copy.cleanedOffset()), purgedOffset());

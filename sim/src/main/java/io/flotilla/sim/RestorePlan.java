@@ -47,7 +47,7 @@ record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProduce
         // Without a recovery's term, brokers cannot tell the two histories apart, so the volumes must not meet.
         Undo hasty = copies == Copies.DISTANT_SNAPSHOTS ? Undo.ONE_BY_ONE : Undo.NEVER;
         Undo undo = any(random, List.of(Undo.NEVER, hasty, Undo.TOGETHER, hasty));
-        return new RestorePlan(brokers, copies, any(random, List.of(Store.NOTHING)), random.nextInt(3) == 0, undo);
+        return new RestorePlan(brokers, copies, any(random, List.of(Store.values())), random.nextInt(3) == 0, undo);
     }
 
     private static <T> T any(RandomGenerator random, List<T> choices) {

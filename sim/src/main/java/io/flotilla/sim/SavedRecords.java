@@ -1,13 +1,16 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.generation.SupersededHistory;
 import io.flotilla.check.Partition;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.ledger.Ledger;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.Records;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -17,8 +20,8 @@ import org.jspecify.annotations.NullMarked;
 final class SavedRecords {
     private SavedRecords() {}
 
-    /** Returns the keys that {@code topic restore} brings back, with or without {@code --before-recovery}. */
-    static Set<String> keys(SimCluster cluster, MetadataImage image, boolean beforeRecovery) {
+    /** Returns the keys that {@code topic restore} brings back: plainly, or with any time for {@code --superseded-at}. */
+    static Set<String> keys(SimCluster cluster, MetadataImage image, boolean superseded) {
         Set<String> keys = new TreeSet<>();
         if (cluster.objectStore() == null) {
             return keys;
@@ -28,9 +31,11 @@ final class SavedRecords {
                     new Origin(image.clusterId(), image.topic(partition.topic()).id(), partition.number());
             cluster.objectStore().inspect(store -> {
                 RestorePoints points = new RestorePoints(store);
-                return points.read(
-                        beforeRecovery ? points.findBeforeRecovery(origin) : points.find(origin),
-                        batch -> add(batch, keys));
+                List<Long> times = superseded ? SupersededHistory.times(store, origin) : List.of(Superseded.NONE);
+                for (long timeMs : times) {
+                    points.read(points.find(origin, timeMs), batch -> add(batch, keys));
+                }
+                return keys;
             });
         }
         return keys;

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.broker.tier.generation.SavedGeneration;
+import io.flotilla.broker.tier.generation.SupersededHistory;
 import io.flotilla.check.Partition;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.sim.workloads.ConfigRequests;
@@ -65,8 +68,8 @@ class BackupTest {
         backup.store.slowDown(400 * SimWorld.MILLIS);
         backup.fill();
         // A compaction before an upload opens its files costs a retry, so the time needed depends on chance.
-        for (int i = 0; i < 120; i++) {
-            backup.put("key" + i % 3, i % 2 == 0 ? null : "new");
+        for (int i = 0; i < 400 && backup.saved().endOffset() <= 55; i++) {
+ backup.put("key" + i % 3, i % 2 == 0 ? null : "new");
             backup.cluster.run(500);
         }
         assertThat(backup.saved().endOffset()).isGreaterThan(55);
@@ -197,17 +200,17 @@ class BackupTest {
         int leader = backup.tier.leader();
         Generation other = new Generation(0, real.endOffset(), real.lastEpoch() + 1, real.objects(), 0, 0);
         new Generations(backup.store, backup.origin)
-                .save(new SavedGeneration(backup.tier.replica(leader).term(), 0, other), Long.MAX_VALUE);
+                .save(new SavedGeneration(backup.tier.replica(leader).term(), 0, other), new Revision(backup.tier.replica(leader).term(), 1_000_000));
         backup.tier.isolate(leader);
         backup.tier.failOver(leader);
         backup.cluster.run(3_000);
         backup.put("later", "x");
         backup.cluster.run(5_000);
         assertThat(backup.saved().endOffset()).isEqualTo(41);
-        RestorePoint old = backup.store.inspect(store -> new RestorePoints(store).findBeforeRecovery(backup.origin));
+        RestorePoint old = backup.store.inspect(store -> new RestorePoints(store).find(backup.origin, Superseded.LAST));
         assertThat(old.objects()).isEqualTo(other.objects());
 
-        backup.store.objects().keySet().removeIf(key -> key.startsWith(Generations.supersededFolder(backup.origin)));
+        backup.store.objects().keySet().removeIf(key -> key.startsWith(SupersededHistory.folder(backup.origin)));
         backup.cluster.settle();
         assertThat(backup.objectKeys()).doesNotContain(other.objects().get(0).copyKey());
     }

@@ -6,7 +6,9 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.Generations;
+import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Manifest;
@@ -163,7 +165,7 @@ class LostObjectsTest {
 
     /** The store is as a restored file copy finds it. */
     @Test
-    void aLogThatIsOlderThanItsBackupChangesNoObjects() throws IOException {
+    void aManifestThatIsNewerThanTheLogIsKeptAndReplaced() throws IOException {
         TierCluster tier = saved("remote.storage.enable");
         Manifest known = tier.log().manifest();
         Origin origin = known.objects().get(0).origin();
@@ -177,11 +179,9 @@ class LostObjectsTest {
         elect(tier);
         tier.cluster.run(3_000);
         assertThat(tier.store.objects()).containsKey(newer.key());
-        assertThat(new Backups(tier.store).partition(origin).manifest()).isEqualTo(saved);
-        assertThat(status(tier).partitions().get(0).problem()).contains(Backups.manifestFolder(origin));
-
-        tier.store.expire(key -> key.startsWith(Backups.manifestFolder(origin)));
-        tier.check();
+        assertThat(new RestorePoints(tier.store).find(origin, Superseded.LAST).objects()).isEqualTo(saved.objects());
+        assertThat(new Backups(tier.store).partition(origin).manifest().objects()).isEqualTo(known.objects());
+        assertThat(status(tier).partitions().get(0).problem()).isNull();
     }
 
     @Test
@@ -195,9 +195,9 @@ class LostObjectsTest {
         backup.store.objects().put(foreign.copyKey(), backup.store.objects().get(own.copyKey()));
         backup.cluster.brokers.broker(backup.tier.leader()).kill();
         new Generations(backup.store, backup.origin)
-                .save(new SavedGeneration(term, 0, Generation.EMPTY.plus(foreign, own.term(), 0, 0)), 9);
+                .save(new SavedGeneration(term, 0, Generation.EMPTY.plus(foreign, own.term(), 0, 0)), new Revision(term, 9));
         backup.cluster.run(3_000);
-        assertThat(status(backup.tier).partitions().get(0).problem()).contains("newer than the log");
+        assertThat(status(backup.tier).partitions().get(0).problem()).isNull();
 
         backup.cluster.brokers.all().stream()
                 .filter(broker -> !broker.isRunning())

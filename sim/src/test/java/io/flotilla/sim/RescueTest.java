@@ -114,9 +114,7 @@ class RescueTest {
                         true,
                         (short) -1,
                         false,
-                        -1,
-                        -1),
-                RescueTopicResponse.class);
+                        -1, -1, 0), RescueTopicResponse.class);
         run(2_000);
         return response;
     }

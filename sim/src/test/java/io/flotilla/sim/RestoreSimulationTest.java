@@ -41,9 +41,9 @@ class RestoreSimulationTest {
     @ParameterizedTest
     @CsvSource({
         "1, ARCHIVES, NOTHING, true, NEVER",
-        "3, SIMULTANEOUS_SNAPSHOTS, NOTHING, false, TOGETHER",
-        "3, CLOSE_SNAPSHOTS, NOTHING, false, NEVER",
-        "4, DISTANT_SNAPSHOTS, NOTHING, true, NEVER",
+        "3, SIMULTANEOUS_SNAPSHOTS, BACKUPS, false, TOGETHER",
+        "3, CLOSE_SNAPSHOTS, TIERS, false, NEVER",
+        "4, DISTANT_SNAPSHOTS, TIERS, true, NEVER",
         "3, DISTANT_SNAPSHOTS, NOTHING, false, ONE_BY_ONE"
     })
     void eachKindOfRestorePasses(int brokers, Copies copies, Store store, boolean keepsProducers, Undo undo) {

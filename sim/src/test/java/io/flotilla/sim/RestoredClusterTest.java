@@ -359,7 +359,7 @@ class RestoredClusterTest {
                         .generation()
                         .endOffset()
                 == end);
-        assertThat(store.objects().keySet()).containsAll(objects).anyMatch(key -> key.contains("/superseded/"));
+        assertThat(store.objects().keySet()).containsAll(objects).anyMatch(key -> key.contains("/superseded-histories/"));
     }
 
     @Test

@@ -35,7 +35,7 @@ public record BackupContext(
     @Nullable
     Revision revision(MetadataImage image) {
         OptionalInt term = leaderTerm.get();
-        return term.isPresent() ? new Revision(term.getAsInt(), image.offset()) : null;
+        return term.isPresent() ? tier.revision(term.getAsInt(), image.offset()) : null;
     }
 
     long nowMs() {

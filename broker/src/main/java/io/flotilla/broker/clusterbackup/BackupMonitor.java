@@ -49,7 +49,7 @@ public final class BackupMonitor {
 
     public List<BackupAlert> alerts() {
         List<BackupAlert> alerts = new ArrayList<>(partitions.alerts());
-        state.alert().ifPresent(alerts::add);
+        alerts.addAll(state.alerts());
         services.losses()
                 .describe(services.elapsedMs())
                 .ifPresent(losses -> alerts.add(new BackupAlert(BackupAlert.Kind.STORE_LOST_OBJECTS, "", losses)));

@@ -9,9 +9,9 @@ import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.format.FormatGate;
@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Has the metadata leader save the cluster's state and the settings of saved topics whenever they change. Runs on the metadata loop. */
 final class MetadataBackups {
     private final BackupContext context;
+    private final StateTakeover takeover;
 
     /** What the store has, as far as this term knows, without the time; empty for a topic that is no longer saved. */
     private final Map<UUID, Optional<SavedTopic>> topics = new HashMap<>();
@@ -48,7 +49,8 @@ final class MetadataBackups {
     /** When a poll first saw an unsaved change, in monotonic time; null if there is none. */
     private volatile @Nullable Long changedMs;
 
-    MetadataBackups(BackupContext context) {
+    MetadataBackups(BackupContext context, StateTakeover takeover) {
+        this.takeover = takeover;
         this.context = context;
     }
 
@@ -131,22 +133,22 @@ final class MetadataBackups {
             return completedFuture(null);
         }
         long nowMs = context.nowMs();
-        boolean isFirst = state == null;
+        String folder = Backups.clusterFolder(image.clusterId(), image.backupId());
         // A call that fails may have taken effect.
         state = null;
-        return context.call(store -> {
-                    if (isFirst) {
-                        new Folders(store)
-                                .keepAheadOf(Backups.clusterFolder(image.clusterId(), image.backupId()), revision);
-                    }
+        return takeover.ensure(folder, PartitionId.METADATA, revision.term()).thenCompose(nothing -> context.call(store -> {
                     new Backups(store).saveCluster(image.clusterId(), image.backupId(), revision, now.encode(nowMs));
                     return now;
-                })
+                }))
                 .thenAccept(stored -> state = stored);
     }
 
     private CompletableFuture<Void> saveTopics(MetadataImage image, ConfigLayers layers, Revision revision) {
-        topics.keySet().removeIf(id -> image.topic(id) == null);
+        List<UUID> deleted = topics.keySet().stream().filter(id -> image.topic(id) == null).toList();
+        for (UUID id : deleted) {
+            topics.remove(id);
+            takeover.forget(Backups.topicFolder(image.clusterId(), id));
+        }
         CompletableFuture<Void> done = completedFuture(null);
         for (TopicInfo topic : image.topics()) {
             boolean saved = BackupMode.of(topic, image, layers).isSaved();
@@ -155,7 +157,8 @@ final class MetadataBackups {
                     || topics.containsKey(topic.id())
                     || TopicProperties.REMOTE_DELETE_ON_DISABLE.value(topic.configs(), layers);
             if (concerned && !now.equals(topics.get(topic.id()))) {
-                done = done.thenCompose(nothing -> saveTopic(image.clusterId(), topic.id(), revision, now));
+                String folder = Backups.topicFolder(image.clusterId(), topic.id());
+ done = done.thenCompose(nothing -> takeover.ensure(folder, PartitionId.METADATA, revision.term())).thenCompose(nothing -> saveTopic(image.clusterId(), topic.id(), revision, now));
             }
         }
         return done;

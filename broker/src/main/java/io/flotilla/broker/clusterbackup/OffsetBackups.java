@@ -12,7 +12,6 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.wire.message.SavedOffsets;
@@ -49,6 +48,7 @@ final class OffsetBackups {
     private final Replicas replicas;
     private final GroupOffsets groups;
     private final BackupSurvey survey;
+    private final StateTakeover takeover;
 
     /** Only of the coordinators' current terms. */
     private final Map<PartitionId, Saved> saved = new HashMap<>();
@@ -61,10 +61,11 @@ final class OffsetBackups {
 
     private long imageOffset = -1;
 
-    OffsetBackups(BackupContext context, Replicas replicas, GroupOffsets groups, ControllerClient brokers) {
+    OffsetBackups(BackupContext context, Replicas replicas, GroupOffsets groups, ControllerClient brokers, StateTakeover takeover) {
         this.context = context;
         this.replicas = replicas;
         this.groups = groups;
+        this.takeover = takeover;
         this.survey = new BackupSurvey(context, brokers);
     }
 
@@ -123,10 +124,8 @@ final class OffsetBackups {
         Saved last = saved.get(coordinator.id());
         return last != null
                 ? completedFuture(last.safe())
-                : context.call(store -> {
-                    new Folders(store).keepAheadOf(prefix(coordinator), coordinator.revision());
-                    return new SafeOffsets(OffsetFolders.read(store, prefix(coordinator)));
-                });
+                : takeover.ensure(prefix(coordinator), coordinator.id(), coordinator.revision().term())
+   .thenCompose(nothing -> context.call(store -> new SafeOffsets(OffsetFolders.read(store, prefix(coordinator)))));
     }
 
     private String prefix(Coordinator coordinator) {
@@ -171,7 +170,7 @@ final class OffsetBackups {
                     continue;
                 }
                 Coordinator now =
-                        new Coordinator(internal, id, new Revision(replica.term(), replica.highWatermark()), topics);
+                        new Coordinator(internal, id, context.tier().revision(replica.term(), replica.highWatermark()), topics);
                 Saved last = saved.computeIfPresent(
                         id,
                         (same, earlier) -> earlier.coordinator().revision().term()

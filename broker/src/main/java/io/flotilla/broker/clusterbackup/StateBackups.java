@@ -39,6 +39,8 @@ public final class StateBackups {
     private final OffsetBackups offsets;
     private final KeptTopics kept;
     private final StateAudit audit;
+    private final StateTakeover takeover;
+    private final UnknownTopics unknown;
     private final List<PeriodicTask> tasks;
 
     /**
@@ -51,8 +53,10 @@ public final class StateBackups {
 
     public StateBackups(BackupContext context, Replicas replicas, GroupOffsets groups, ControllerClient brokers) {
         this.context = context;
-        this.metadata = new MetadataBackups(context);
-        this.offsets = new OffsetBackups(context, replicas, groups, brokers);
+        this.takeover = new StateTakeover(context, replicas);
+        this.unknown = new UnknownTopics(context, takeover);
+        this.metadata = new MetadataBackups(context, takeover);
+        this.offsets = new OffsetBackups(context, replicas, groups, brokers, takeover);
         this.kept = new KeptTopics(context);
         TierSettings settings = context.tier().settings();
         this.audit = new StateAudit(context, () -> Stream.concat(metadata.folders(), offsets.folders())
@@ -65,6 +69,7 @@ public final class StateBackups {
                         "save the offsets of groups to",
                         offsets::poll),
                 task(settings.pollMs(), "mark a deleted topic in", kept::poll),
+ task(settings.pollMs(), "look for lost topics in", unknown::poll),
                 task(
                         settings.sweepIntervalMs(),
                         "delete an undeleted topic's old objects from",
@@ -91,7 +96,11 @@ public final class StateBackups {
     }
 
     /** Call it on the metadata loop. */
-    public Optional<BackupAlert> alert() {
+    public List<BackupAlert> alerts() {
+        return Stream.of(problem().stream(), takeover.alerts().stream(), unknown.alerts().stream()).flatMap(alerts -> alerts).toList();
+    }
+
+    private Optional<BackupAlert> problem() {
         long lagMs = behindMs();
         return audit.problem()
                 .map(problem -> new BackupAlert(BackupAlert.Kind.BACKUP_FAILING, "", problem))

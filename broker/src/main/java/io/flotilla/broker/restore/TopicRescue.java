@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.tier.StoreCalls;
 import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.broker.tier.undo.DeletedRange;
@@ -27,6 +28,7 @@ import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -66,8 +68,8 @@ public record TopicRescue(
 
     /** Stands for the source in the metadata. The source's own id would make the new topic its heir, and rule out an undeletion. */
     private UUID sourceMark() {
-        return UUID.nameUUIDFromBytes(
-                (request.topicId() + " " + request.withDeleted()).getBytes(StandardCharsets.UTF_8));
+        String history = request.supersededMs() == Superseded.NONE ? "" : " " + request.supersededMs();
+        return UUID.nameUUIDFromBytes((request.topicId() + " " + request.withDeleted() + history).getBytes(StandardCharsets.UTF_8));
     }
 
     private CompletableFuture<List<RestorePoint>> forEach(
@@ -77,7 +79,7 @@ public record TopicRescue(
     }
 
     private SavedTopic readTopic(ObjectStore objects) throws IOException {
-        return new Backups(objects)
+        return new Backups(objects, request.supersededMs())
                 .topic(request.clusterId(), request.topicId())
                 .filter(saved -> saved.name().equals(request.name()) && isOffered(image, request.topicId()))
                 .orElseThrow(() -> new ApiException(
@@ -91,7 +93,9 @@ public record TopicRescue(
 
     private RestorePoint adopt(ObjectStore objects, UUID newId, int partition) throws IOException {
         PartitionRescue rescue = new PartitionRescue(objects);
-        RestorePoint base = rescue.find(new Origin(request.clusterId(), request.topicId(), partition), this::isWanted);
+        Origin source = new Origin(request.clusterId(), request.topicId(), partition);
+        Optional<RestorePoint> old = new RestorePoints(objects).superseded(source, request.supersededMs());
+        RestorePoint base = old.isPresent() ? old.get() : rescue.find(source, this::isWanted);
         if (!request.dryRun()) {
             Origin target = new Origin(image.clusterId(), newId, partition);
             rescue.saveBase(target, base);

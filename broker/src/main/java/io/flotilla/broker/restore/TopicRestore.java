@@ -12,6 +12,7 @@ import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.broker.tier.undo.Loans;
@@ -83,7 +84,7 @@ public final class TopicRestore {
     public CompletableFuture<RestoreTopicResponse> run(UUID newId, ConfigLayers layers, OffsetFolders folders) {
         TopicInfo existing = image.topic(request.name());
         ClusterRestoreRecord earlier = existing == null ? null : image.restoreOf(existing.id());
-        return store.run(objects -> folders.readAll(objects, request.clusterId()))
+        return store.run(objects -> folders.readAll(objects, request.clusterId(), request.supersededMs()))
                 .thenCompose(
                         offsets -> earlier != null && earlier.sourceTopicId().equals(request.topicId())
                                 ? describe(earlier).thenApply(partitions -> respond(true, partitions, offsets))
@@ -93,7 +94,7 @@ public final class TopicRestore {
     }
 
     private SavedTopic readTopic(ObjectStore objects) throws IOException {
-        return new Backups(objects)
+        return new Backups(objects, request.supersededMs())
                 .topic(request.clusterId(), request.topicId())
                 .filter(saved -> !saved.stopped()
                         && saved.name().equals(request.name())
@@ -180,16 +181,20 @@ public final class TopicRestore {
 
     /** An Iceberg table continues from the ends, which is right only for the history that the source had last. */
     private ClusterRestoreRecord withEnds(ClusterRestoreRecord restore, List<Partition> partitions) {
-        List<Long> ends = request.beforeRecovery()
+        List<Long> ends = supersededMs() != Superseded.NONE
                 ? List.of()
                 : partitions.stream().map(Partition::endOffset).toList();
         return new ClusterRestoreRecord(restore.topicId(), restore.sourceTopicId(), restore.partitions(), ends);
     }
 
+    private long supersededMs() {
+        return Superseded.requested(request.supersededMs(), request.beforeRecovery());
+    }
+
     private Partition adopt(ObjectStore objects, UUID newId, int partition) throws IOException {
         RestorePoints points = new RestorePoints(objects);
         Origin source = new Origin(request.clusterId(), request.topicId(), partition);
-        RestorePoint base = request.beforeRecovery() ? points.findBeforeRecovery(source) : points.find(source);
+        RestorePoint base = points.find(source, supersededMs());
         if (base.isCopy() && !image.features().allows(FormatGate.UNTIERED_BACKUPS)) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,

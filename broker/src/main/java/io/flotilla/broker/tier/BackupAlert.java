@@ -4,8 +4,9 @@ package io.flotilla.broker.tier;
  * A problem of the backup that needs an operator's attention.
  *
  * @param partition such as {@code orders-0}; empty for the cluster's state and the groups' offsets
+ * @param supersededMs when the history that it names was superseded, in milliseconds since the epoch; 0 for other alerts
  */
-public record BackupAlert(Kind kind, String partition, String message) {
+public record BackupAlert(Kind kind, String partition, String message, long supersededMs) {
     static final String SAVING_AGAIN = "the store has lost objects, and the leader is saving them again";
 
     /** DescribeBackup sends these names, which are those of the health check's findings. */
@@ -15,7 +16,17 @@ public record BackupAlert(Kind kind, String partition, String message) {
         BACKUP_FAILING,
         BACKUP_BEHIND,
         BACKUP_STOPPED,
-        STORE_LOST_OBJECTS
+        STORE_LOST_OBJECTS,
+        HISTORY_SUPERSEDED,
+        TOPIC_ONLY_IN_STORE
+    }
+
+    public BackupAlert(Kind kind, String partition, String message) {
+        this(kind, partition, message, 0);
+    }
+
+    public static BackupAlert superseded(String partition, long supersededMs, String message) {
+        return new BackupAlert(Kind.HISTORY_SUPERSEDED, partition, message, supersededMs);
     }
 
     public static BackupAlert behind(String partition, long lagMs) {

@@ -72,7 +72,6 @@ final class CopyUploads implements Job {
                 || copy.isListLost
                 || saved.startOffset() != leader.log().logStartOffset()
                 || isWornOut()
-                || leader.log().backup().hasDivergedFrom(saved)
                 || (saved.endOffset() < leader.log().lastStableOffset()
                         && (isUrgent || services.elapsedMs() >= nextRoundMs));
     }
@@ -113,9 +112,6 @@ final class CopyUploads implements Job {
         } else if (!copy.isInStore()) {
             // Tells later leaders that there may be objects to sweep.
             return copy.save(Generation.EMPTY, SavedGeneration.NEVER);
-        } else if (copy.draft == null
-                && leader.log().backup().hasDivergedFrom(copy.saved().generation())) {
-            return copy.supersede();
         }
         Generation draft = (copy.draft == null ? beginRound() : copy.draft)
                 .from(leader.log().logStartOffset());

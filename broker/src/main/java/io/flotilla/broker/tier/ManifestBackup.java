@@ -44,7 +44,7 @@ final class ManifestBackup implements Job {
     public CompletableFuture<?> run() {
         SavedPartition partition =
                 new SavedPartition(leader.log().logStartOffset(), leader.log().manifest());
-        Revision revision = new Revision(leader.term(), leader.log().committedIndex());
+        Revision revision = services.revision(leader.term(), leader.log().committedIndex());
         return undo.keepExpired()
                 .thenCompose(nothing -> services.store().run(leader.replica().loop(), store -> {
                     leader.requireCurrent();

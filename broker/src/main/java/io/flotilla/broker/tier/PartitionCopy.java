@@ -2,7 +2,7 @@ package io.flotilla.broker.tier;
 
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
@@ -11,7 +11,6 @@ import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
-import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +29,7 @@ final class PartitionCopy {
 
     private final Leadership leader;
     private final UndoWindow undo;
-    private final StoreCalls store;
+    private final TierServices services;
     private final IntSupplier formatVersion;
 
     private boolean loaded;
@@ -51,10 +50,10 @@ final class PartitionCopy {
     /** The store has lost the saved generation's list. */
     boolean isListLost;
 
-    PartitionCopy(Leadership leader, UndoWindow undo, StoreCalls store, IntSupplier formatVersion) {
+    PartitionCopy(Leadership leader, UndoWindow undo, TierServices services, IntSupplier formatVersion) {
         this.leader = leader;
         this.undo = undo;
-        this.store = store;
+        this.services = services;
         this.formatVersion = formatVersion;
     }
 
@@ -89,11 +88,6 @@ final class PartitionCopy {
     /** Reads what earlier leaders saved. */
     CompletableFuture<Void> load() {
         return call(this::read).thenAccept(found -> {
-            // A log that was restored from a file copy repeats terms.
-            if (found.isPresent()
-                    && (found.get().term() > leader.term() || found.get().lastUploadTerm() == leader.term())) {
-                throw diverged();
-            }
             loaded = true;
             inStore = found.isPresent();
             set(found.orElse(SavedGeneration.NONE));
@@ -102,54 +96,17 @@ final class PartitionCopy {
 
     private Optional<SavedGeneration> read(ObjectStore objects) throws IOException {
         try {
-            Generations generations = new Generations(objects, leader.origin());
-            Optional<SavedGeneration> found = generations.newest();
-            return found.isPresent() && isOfAnotherHistory(generations, found.get())
-                    ? Optional.of(SavedGeneration.NONE)
-                    : found;
+            return new Generations(objects, leader.origin()).newest();
         } catch (CorruptObjectException e) {
             LOG.warn("{}: copying its log again. {}", leader.replica().name(), e.getMessage());
             return Optional.of(SavedGeneration.NONE);
         }
     }
 
-    /**
-     * Only the leader that repeats the term of a copy's last upload can tell that the copy is foreign: its own records will soon have
-     * the same offsets and epoch. So it sets the copy aside, and its successors recognize that. Blocks.
-     */
-    private boolean isOfAnotherHistory(Generations generations, SavedGeneration found) throws IOException {
-        if (found.lastUploadTerm() == leader.term()
-                && FormatGate.SUPERSEDED_GENERATIONS.isOpenAt(formatVersion.getAsInt())) {
-            generations.saveSuperseded(found);
-        }
-        return found.term() < leader.term() && generations.superseded().equals(Optional.of(found));
-    }
-
-    /** Sets aside a saved generation with records that the log has lost, so that a new one can start. */
-    CompletableFuture<Void> supersede() {
-        SavedGeneration old = saved;
-        if (!FormatGate.SUPERSEDED_GENERATIONS.isOpenAt(formatVersion.getAsInt())
-                || old.lastUploadTerm() >= leader.term()) {
-            throw diverged();
-        }
-        return call(objects -> {
-                    new Generations(objects, leader.origin()).saveSuperseded(old);
-                    return old;
-                })
-                .thenCompose(
-                        kept -> replace(new SavedGeneration(leader.term(), SavedGeneration.NEVER, Generation.EMPTY)))
-                .thenRun(() -> LOG.warn(
-                        "{}: starting a new backup, because the old one has records that the log has lost."
-                                + " `flotilla topic restore --before-recovery` reads the old one until you delete {} in the object store",
-                        leader.replica().name(),
-                        Generations.supersededFolder(leader.origin())));
-    }
-
-    /** Forgets the copy, and returns the failure to throw. The copy may be all that is left of some records, so an operator decides. */
-    private IllegalStateException diverged() {
+    /** Makes the next job read the copy again, because the {@link Takeover} may have replaced it. */
+    void unload() {
         loaded = false;
         set(SavedGeneration.NONE);
-        return new IllegalStateException(Backups.describeNewer(Generations.folder(leader.origin())));
     }
 
     /** Makes a generation the one that a restore takes. */
@@ -175,9 +132,9 @@ final class PartitionCopy {
 
     private CompletableFuture<Void> replace(SavedGeneration next) {
         Generation generation = next.generation();
-        long number = ++saves;
+        Revision revision = services.revision(leader.term(), ++saves);
         return call(objects -> {
-                    new Generations(objects, leader.origin()).save(next, number);
+                    new Generations(objects, leader.origin()).save(next, revision);
                     return next;
                 })
                 .thenAccept(stored -> {
@@ -207,7 +164,7 @@ final class PartitionCopy {
 
     /** Calls the store, unless the term has ended while the call waited for a thread. */
     <T> CompletableFuture<T> call(StoreCalls.Call<T> call) {
-        return store.run(leader.replica().loop(), objects -> {
+        return services.store().run(leader.replica().loop(), objects -> {
             leader.requireCurrent();
             return call.run(objects);
         });

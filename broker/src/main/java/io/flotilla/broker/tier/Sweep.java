@@ -61,20 +61,14 @@ final class Sweep implements Job {
         return page.objects().stream()
                 .map(ObjectStore.Listed::key)
                 .filter(key -> ObjectName.parse(key.substring(prefix.length()))
-                        .filter(name -> isOfThisHistory(name) && !names(manifest, name))
+                        .filter(name -> isOfThisHistory(name) && !manifest.names(name))
                         .isPresent())
                 .toList();
     }
 
-    /** An object from before a forced recovery may be the only copy of lost records. */
+    /** Before format version 8, no list named the objects that a forced recovery lost. They may be the only copy of their records. */
     private boolean isOfThisHistory(ObjectName name) {
         return name.term() <= leader.term() && !RecoveryTerms.isRecoveryBetween(name.term(), leader.term());
-    }
-
-    private static boolean names(Manifest manifest, ObjectName name) {
-        return manifest.find(name.baseOffset())
-                .filter(object -> object.name().equals(name))
-                .isPresent();
     }
 
     private void passed(ObjectStore.Page page) {

@@ -3,10 +3,16 @@ package io.flotilla.broker.tier;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.undo.Loans;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.wire.format.FormatGate;
 
-/** What all work of tiered storage on one broker shares. */
+/**
+ * What all work of tiered storage on one broker shares.
+ *
+ * @param startedMs when the broker started, in milliseconds since the epoch
+ */
 public record TierServices(
         Environment environment,
         MetadataCache metadata,
@@ -14,7 +20,17 @@ public record TierServices(
         TierSettings settings,
         TierMetrics metrics,
         StoreLosses losses,
-        LogThrottle logThrottle) {
+        LogThrottle logThrottle, long startedMs) {
+    /** Whether the cluster's format version has opened a gate. Any thread. */
+    public boolean allows(FormatGate gate) {
+        return metadata.image().features().allows(gate);
+    }
+
+    /** The revision of a save by this broker. Any thread. */
+    public Revision revision(int term, long position) {
+        return new Revision(term, position, allows(FormatGate.SUPERSEDED_HISTORIES) ? startedMs : 0);
+    }
+
     /** The loans in a store, as of now. Any thread. */
     public Loans loans(ObjectStore objects) {
         return new Loans(objects, metadata.image(), environment.clock().millis());

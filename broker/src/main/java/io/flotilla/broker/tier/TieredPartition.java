@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +60,8 @@ final class TieredPartition {
     private final Uploads uploads;
     private final ManifestBackup manifestBackup;
     private final PartitionCopy copy;
-    private final RollbackCheck rollbackCheck;
+    private final Takeover takeover;
+    private final SupersededHistories superseded;
     private final TieredRepair repair;
     private final List<PartitionAudit> audits;
     private final BackupLag backupLag = new BackupLag();
@@ -77,7 +79,7 @@ final class TieredPartition {
 
     private long storedBytes;
     private volatile Gauges gauges = Gauges.NONE;
-    private volatile Optional<BackupAlert> alert = Optional.empty();
+    private volatile List<BackupAlert> alerts = List.of();
     private volatile boolean canSpotCheck;
 
     /** The high watermark at the start of the term; -1 once the lag accounts for earlier leaders. */
@@ -91,14 +93,15 @@ final class TieredPartition {
         this.undo = new UndoWindow(leader, services, this::sweepCopies);
         this.uploads = new Uploads(leader, services);
         this.manifestBackup = new ManifestBackup(leader, undo, services);
-        this.copy = new PartitionCopy(leader, undo, services.store(), formatVersion);
-        this.rollbackCheck = new RollbackCheck(leader, services.store());
+        this.copy = new PartitionCopy(leader, undo, services, formatVersion);
+        this.takeover = new Takeover(leader, copy, services, this::usesStore);
+        this.superseded = new SupersededHistories(leader, takeover, undo, copy, services);
         this.repair = new TieredRepair(leader, uploads, manifestBackup, services);
         PartitionAudit tieredAudit = new PartitionAudit(leader, repair, services);
         this.audits = List.of(tieredAudit, new PartitionAudit(leader, new AuditedCopy(leader, copy), services));
         this.inheritedOffset = leader.replica().highWatermark();
         backupLag.inherit(inheritedOffset, services.elapsedMs() - outageMs);
-        turns.add(new Turn(rollbackCheck));
+        turns.add(new Turn(takeover));
         audits.forEach(audit -> turns.add(new Turn(audit)));
         turns.add(new Turn(repair));
         turns.add(new Turn(uploads));
@@ -109,6 +112,12 @@ final class TieredPartition {
         turns.add(new Turn(new CopyUploads(leader, copy, services, copySlots)));
         turns.add(new Turn(new CopySweep(leader, undo, copy, manifestBackup, services)));
         turns.add(new Turn(undo));
+        turns.add(new Turn(superseded));
+    }
+
+    /** The replica's settings may be newer than {@link #dormant}. */
+    private boolean usesStore() {
+        return !dormant || leader.replica().mayHaveObjects() || copy.mode().isSaved();
     }
 
     private void sweepCopies() {
@@ -130,8 +139,8 @@ final class TieredPartition {
     }
 
     /** As of the last poll. Any thread. */
-    Optional<BackupAlert> alert() {
-        return alert;
+    List<BackupAlert> alerts() {
+        return alerts;
     }
 
     /** As of the last poll. Any thread. */
@@ -156,7 +165,7 @@ final class TieredPartition {
         if (!busy) {
             long now = services.elapsedMs();
             turns.stream()
-                    .filter(turn -> turn.job instanceof RollbackCheck || !rollbackCheck.isDue())
+                    .filter(turn -> turn.job instanceof Takeover || !takeover.isDue())
                     .filter(turn -> !dormant || !copy.saved().exists())
                     .filter(turn -> now >= turn.notBeforeMs && turn.job.isDue())
                     .findFirst()
@@ -170,7 +179,7 @@ final class TieredPartition {
         }
         SavedGeneration saved = copy.saved();
         if (copy.mode() == BackupMode.TIERED) {
-            rollbackCheck.lastSaved().ifPresent(last -> inheritLag(last.endOffset(), last.uploadedMs()));
+            takeover.lastSaved().ifPresent(last -> inheritLag(last.endOffset(), last.uploadedMs()));
         } else if (saved.exists()) {
             inheritLag(saved.generation().endOffset(), saved.savedMs());
         }
@@ -206,7 +215,8 @@ final class TieredPartition {
                 uploads.lagMs(),
                 storedBytes + copy.savedBytes(),
                 leader.replica().config().tiering().lagsByChoice() ? 0 : lagMs);
-        alert = dormant ? stopped() : loss().or(this::delay);
+        Optional<BackupAlert> problem = dormant ? stopped() : loss().or(this::delay);
+        alerts = Stream.concat(problem.stream(), superseded.alerts().stream()).toList();
         canSpotCheck = audits.stream().anyMatch(PartitionAudit::canSpotCheck);
     }
 

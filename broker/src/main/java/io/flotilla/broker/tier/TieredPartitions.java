@@ -139,7 +139,7 @@ public final class TieredPartitions {
             if (replica.isLeading()) {
                 replica.loop().execute(partition::poll);
                 sum = sum.plus(partition.gauges());
-                partition.alert().ifPresent(raised::add);
+                raised.addAll(partition.alerts());
             }
         }
         total = sum;
@@ -165,7 +165,7 @@ public final class TieredPartitions {
             }
         }
         dormantAlerts = dormant.values().stream()
-                .flatMap(partition -> partition.alert().stream())
+                .flatMap(partition -> partition.alerts().stream())
                 .toList();
     }
 

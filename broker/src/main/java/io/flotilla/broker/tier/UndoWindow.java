@@ -6,6 +6,7 @@ import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.generation.SavedGeneration;
+import io.flotilla.broker.tier.generation.SupersededHistory;
 import io.flotilla.broker.tier.undo.DeletedRange;
 import io.flotilla.broker.tier.undo.DeletedRange.Cause;
 import io.flotilla.broker.tier.undo.UndoList;
@@ -109,14 +110,16 @@ final class UndoWindow implements Job {
                 : completedFuture(null);
     }
 
-    /** Returns the keys that neither the undo list nor a borrower needs. */
+    /** Returns the keys that no undo list, borrower or superseded history needs. */
     CompletableFuture<List<String>> unneeded(List<String> keys) {
         return keys.isEmpty() ? completedFuture(keys) : read().thenCompose(found -> unneeded(keys, found));
     }
 
     private CompletableFuture<List<String>> unneeded(List<String> keys, UndoList kept) {
+        long expiredMs = SupersededHistories.expiredUpToMs(leader.replica(), nowMs());
         return call(store -> {
             Set<String> needed = services.loans(store).lentKeys(leader.origin());
+            needed.addAll(SupersededHistory.keysAfter(store, leader.origin(), expiredMs));
             kept.keys().forEach(needed::add);
             return keys.stream().filter(key -> !needed.contains(key)).toList();
         });
@@ -189,7 +192,7 @@ final class UndoWindow implements Job {
     }
 
     private CompletableFuture<Void> save(UndoList next) {
-        Revision revision = new Revision(leader.term(), ++saves);
+        Revision revision = services.revision(leader.term(), ++saves);
         return call(store -> {
                     next.save(store, leader.origin(), revision);
                     return next;
@@ -205,7 +208,7 @@ final class UndoWindow implements Job {
     }
 
     private boolean isSupported() {
-        return services.metadata().image().features().allows(FormatGate.UNDO_LISTS);
+        return services.allows(FormatGate.UNDO_LISTS);
     }
 
     private Tiering settings() {

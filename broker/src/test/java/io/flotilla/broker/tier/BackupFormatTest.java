@@ -24,7 +24,10 @@ import io.flotilla.log.remote.store.FileObjectStore;
 import io.flotilla.testing.FixtureFiles;
 import io.flotilla.wire.message.SavedCluster;
 import io.flotilla.wire.message.SavedOffsets;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +102,9 @@ final class BackupFormatTest {
         ObjectStore store = emptyStore();
         Revision behind = new Revision(2, 50);
         new Backups(store).saveCluster(CLUSTER, ID, new Revision(1, 100), clusterWith("superseded"));
-        new Folders(store).keepAheadOf(STATE, behind);
+        String ahead = STATE + new Revision(1, 100);
+        ByteBuffer saved = store.get(ahead, 0, 1 << 20);
+        store.put(STATE + "-superseded." + new Revision(1, 100), ObjectStore.Content.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(saved))));
         new Backups(store).saveCluster(CLUSTER, ID, behind, clusterWith("from-file-copy"));
 
         OffsetFolders.save(store, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true));

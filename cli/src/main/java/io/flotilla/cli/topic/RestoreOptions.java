@@ -11,6 +11,7 @@ import io.flotilla.client.restore.SavedTopics;
 import io.flotilla.wire.format.FormatGate;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -53,8 +54,14 @@ public final class RestoreOptions {
     @Option(
             names = "--before-recovery",
             description =
-                    "Where a forced recovery has lost records of an untiered partition, restore the backup from before it.")
+                    "Where a restore of volumes or a forced recovery has lost records, take the last history from before it.")
     private boolean beforeRecovery;
+
+    @Option(
+            names = "--superseded-at",
+            paramLabel = "TIME",
+            description = "Take the records, settings and offsets that were superseded at this time, which `cluster health` names.")
+    private @Nullable Instant supersededAt;
 
     @Option(names = "--without-acls", description = "Go on although topics return without their ACLs.")
     private boolean withoutAcls;
@@ -101,6 +108,7 @@ public final class RestoreOptions {
         new Usage(spec)
                 .require(replicationFactor == null || replicationFactor > 0, "--replication-factor must be 1 or more");
         new Usage(spec).require(!(keepExpired && dropExpired), "Give either --keep-expired or --drop-expired.");
+        new Usage(spec).require(!beforeRecovery || supersededAt == null, "Give either --before-recovery or --superseded-at.");
         PrintWriter err = spec.commandLine().getErr();
 
         Restore restore;
@@ -111,6 +119,9 @@ public final class RestoreOptions {
             if (beforeRecovery && !FormatGate.SUPERSEDED_GENERATIONS.isOpenAt(saved.formatVersion())) {
                 throw new CommandException("--before-recovery needs a cluster at format version "
                         + FormatGate.SUPERSEDED_GENERATIONS.since());
+            }
+            if (supersededAt != null && !FormatGate.SUPERSEDED_HISTORIES.isOpenAt(saved.formatVersion())) {
+                throw new CommandException("--superseded-at needs a cluster at format version " + FormatGate.SUPERSEDED_HISTORIES.since());
             }
             if (keepExpired && !saved.hasChecks()) {
                 throw new CommandException(
@@ -125,8 +136,7 @@ public final class RestoreOptions {
                             replicationFactor,
                             dryRun,
                             skipSchemas,
-                            beforeRecovery,
-                            newestOffsets,
+                            beforeRecovery, supersededAt == null ? 0 : supersededAt.toEpochMilli(), newestOffsets,
                             keepExpired,
                             accepted()),
                     (fraction, text) -> {

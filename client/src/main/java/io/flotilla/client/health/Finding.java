@@ -121,6 +121,8 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "Look for large compacted topics and segments with `flotilla topic list`, or raise the total; see docs/operate/teams.md."),
         STRAY_LOGS(Severity.INFO, ""),
         STORE_LOST_OBJECTS(Severity.INFO, "Brokers save again what they still have. " + Kind.CHECK_BUCKET),
+        HISTORY_SUPERSEDED(Severity.INFO, "Uploads continue. See docs/operate/backups.md."),
+        TOPIC_ONLY_IN_STORE(Severity.INFO, "A restored tiered topic still reads those objects. See docs/operate/backups.md."),
         MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),
         DEPENDS_ON_ONE_BROKER(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),
         DEPENDS_ON_ONE_RACK(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),

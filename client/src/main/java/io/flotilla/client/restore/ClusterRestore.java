@@ -150,7 +150,7 @@ public final class ClusterRestore {
 
     private RestoreClusterResponse ask(boolean beforeTopics, boolean afterTopics) {
         RestoreClusterRequest request =
-                new RestoreClusterRequest(source.clusterId(), source.backupId(), beforeTopics, afterTopics);
+                new RestoreClusterRequest(source.clusterId(), source.backupId(), beforeTopics, afterTopics, restore.options.supersededMs());
         return client.retrying(() -> {
             RestoreClusterResponse response = client.call(request);
             client.check(

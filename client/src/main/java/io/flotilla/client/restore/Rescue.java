@@ -31,8 +31,10 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
     public Topic choose(String name, @Nullable String from) {
         if (!FormatGate.UNDO_LISTS.isOpenAt(restore.saved.formatVersion())) {
             throw ClientException.fatal("--as needs a cluster at format version " + FormatGate.UNDO_LISTS.since());
-        } else if (restore.options.beforeRecovery()) {
-            throw ClientException.fatal("--as and --before-recovery exclude each other");
+        } else if (supersededMs() != 0 && withDeleted) {
+            throw ClientException.fatal("--with-deleted cannot be combined with --before-recovery or --superseded-at");
+        } else if (supersededMs() != 0 && !FormatGate.SUPERSEDED_HISTORIES.isOpenAt(restore.saved.formatVersion())) {
+            throw ClientException.fatal("--as with --before-recovery needs a cluster at format version " + FormatGate.SUPERSEDED_HISTORIES.since());
         }
         List<Topic> found = SavedTopics.preferring(
                 SavedTopics.read(restore.client, name, true).topics().stream()
@@ -49,6 +51,10 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                     + found.stream().map(Rescue::line).collect(Collectors.joining()));
         }
         return found.get(0);
+    }
+
+    private long supersededMs() {
+        return restore.options.beforeRecovery() ? Long.MAX_VALUE : restore.options.supersededMs();
     }
 
     private static String line(Topic topic) {
@@ -97,7 +103,7 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                 Objects.requireNonNullElse(restore.options.replicationFactor(), (short) -1),
                 dryRun,
                 retentionMs,
-                retentionBytes);
+                retentionBytes, supersededMs());
         RescueTopicResponse rescued = client.retrying(() -> {
             RescueTopicResponse response = client.call(request);
             String message = response.errorMessage();

@@ -54,6 +54,7 @@ public final class Restore {
      * The operator's choices.
      *
      * @param replicationFactor null for that of the saved topics
+     * @param supersededMs prefer the history that was superseded at about this time, in milliseconds since the epoch; 0 for none
      * @param newestOffsets do not rewind groups to the saved records
      * @param keepExpired lift the retention of topics with expired records
      */
@@ -61,7 +62,7 @@ public final class Restore {
             @Nullable Short replicationFactor,
             boolean dryRun,
             boolean skipSchemas,
-            boolean beforeRecovery,
+            boolean beforeRecovery, long supersededMs,
             boolean newestOffsets,
             boolean keepExpired,
             Set<RestoreRisk> accepted) {}
@@ -147,7 +148,7 @@ public final class Restore {
                     source.backupId(),
                     topic.map(Topic::topicId).orElse(ZERO_UUID),
                     dryRun,
-                    options.beforeRecovery());
+                    options.beforeRecovery(), options.supersededMs());
             RestoreSchemasResponse response = client.retrying(() -> askRegistry(request));
             if (!response.served() && topic.isPresent()) {
                 awaitLeaders(List.of(restore(topic.get())));
@@ -226,7 +227,7 @@ public final class Restore {
                 options.beforeRecovery(),
                 // A cluster that deleted the topic still has its groups' output.
                 options.newestOffsets() || topic.own(),
-                keptForever.contains(topic));
+                keptForever.contains(topic), options.supersededMs());
         RestoreTopicResponse restored = client.retrying(() -> {
             RestoreTopicResponse response = client.call(request);
             boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();

@@ -57,8 +57,18 @@ class HealthTest {
     @Test
     void backupAlertsBecomeOneFindingPerKnownKind() {
         Stream.of("BACKUP_BEHIND", "BACKUP_BEHIND", "OF_A_LATER_RELEASE", "TIERED_RECORDS_LOST")
-                .forEach(kind -> backupAlerts.add(new Alert(kind, "orders-0", "why")));
+                .forEach(kind -> backupAlerts.add(new Alert(kind, "orders-0", "why", 0)));
         assertThat(kinds(partition(1, "123", "123", 1))).containsExactly(Kind.TIERED_RECORDS_LOST, Kind.BACKUP_BEHIND);
+    }
+
+    @Test
+    void eachRestoreGetsAFindingForItsPartitionsAndAnHourOneForTheState() {
+        for (long restoredMs : List.of(10_000L, 30_000L)) {
+            backupAlerts.add(new Alert("HISTORY_SUPERSEDED", "orders-0", "why", restoredMs));
+            backupAlerts.add(new Alert("HISTORY_SUPERSEDED", "orders-1", "why", restoredMs + 900));
+            backupAlerts.add(new Alert("HISTORY_SUPERSEDED", "", "why", restoredMs));
+        }
+        assertThat(kinds(partition(1, "123", "123", 1))).hasSize(3).containsOnly(Kind.HISTORY_SUPERSEDED);
     }
 
     @Test

@@ -56,6 +56,11 @@ public record Manifest(
         return from(offset).stream().findFirst().filter(object -> object.baseOffset() <= offset);
     }
 
+    /** Whether it lists the object of this name. */
+    public boolean names(ObjectName name) {
+        return find(name.baseOffset()).filter(object -> object.name().equals(name)).isPresent();
+    }
+
     /** The leader epoch of the record at an offset below {@link #endOffset}, or -1 if no object holds it any more. */
     public int epochAt(long offset) {
         int epoch = -1;

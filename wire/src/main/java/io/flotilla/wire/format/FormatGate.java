@@ -76,7 +76,9 @@ public enum FormatGate {
     /** Every metadata leader authorizes dead-letter topics, so with ACLs no broker insists on the default prefix. */
     AUTHORIZED_DEAD_LETTERS(7),
     /** An older metadata leader changes no topic while {@code topic.rules} has a key that it does not know. */
-    TOPIC_RULE_EXTENSIONS(7);
+    TOPIC_RULE_EXTENSIONS(7),
+    /** Every leader spares the objects of superseded histories, and the keys of revisions end with the broker's start time. */
+    SUPERSEDED_HISTORIES(8);
 
     private final int since;
 

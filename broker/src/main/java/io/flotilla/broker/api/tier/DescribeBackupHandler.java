@@ -83,7 +83,7 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                 .problem(problem(image, visible))
                 .alerts(alerts.stream()
                         .map(alert -> new DescribeBackupResponse.Alert(
-                                alert.kind().name(), alert.partition(), alert.message()))
+                                alert.kind().name(), alert.partition(), alert.message(), alert.supersededMs()))
                         .toList())
                 .topics(request.onlyAlerts() ? List.of() : topics(image, visible));
         TieredPartitions led = partitions.get();

@@ -47,8 +47,8 @@ public final class RestoreClusterHandler implements RestoreHandler<RestoreCluste
         MetadataImage image = metadata.image();
         RestoreHandler.requireFormat(image);
         return store.run(objects -> new StateRestore(
-                        new Backups(objects).cluster(request.clusterId(), request.backupId()),
-                        offsets.readAll(objects, request.clusterId()),
+                        new Backups(objects, request.supersededMs()).cluster(request.clusterId(), request.backupId()),
+                        offsets.readAll(objects, request.clusterId(), request.supersededMs()),
                         image,
                         readsGroups))
                 .thenCompose(restore -> restore.run(controller, request));

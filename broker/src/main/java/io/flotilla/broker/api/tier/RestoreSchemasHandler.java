@@ -11,6 +11,7 @@ import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.log.remote.ObjectStore;
@@ -79,7 +80,7 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
             }
             Origin origin = new Origin(request.clusterId(), topicId, 0);
             RestorePoints points = new RestorePoints(objects);
-            RestorePoint point = request.beforeRecovery() ? points.findBeforeRecovery(origin) : points.find(origin);
+            RestorePoint point = points.find(origin, Superseded.requested(request.supersededMs(), request.beforeRecovery()));
             return points.read(point, batch -> {
                 if (!batch.isControl()) {
                     Records.forEach(batch, MAX_DECOMPRESSED_BYTES, merge::add);
@@ -95,7 +96,7 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
         if (!request.topicId().equals(ZERO_UUID) || request.backupId().equals(ZERO_UUID)) {
             return request.topicId();
         }
-        return new Backups(objects)
+        return new Backups(objects, request.supersededMs())
                 .cluster(request.clusterId(), request.backupId()).topics().stream()
                         .filter(topic -> topic.name().equals(TopicNames.SCHEMAS))
                         .map(SavedCluster.Topic::topicId)

@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Saves and reads what a restore needs. Blocks; thread-safe. Reads throw {@link ObjectStoreException}, or {@link
@@ -23,9 +24,16 @@ public final class Backups {
     static final String CLUSTER = "-cluster.";
 
     private final Folders folders;
+    private final long supersededMs;
 
     public Backups(ObjectStore store) {
+        this(store, Superseded.NONE);
+    }
+
+    /** Prefers the settings and the cluster's state that were {@link Superseded} at a time. */
+    public Backups(ObjectStore store, long supersededMs) {
         this.folders = new Folders(store);
+        this.supersededMs = supersededMs;
     }
 
     public void saveTopic(String clusterId, UUID topicId, Revision revision, SavedTopic topic)
@@ -39,7 +47,7 @@ public final class Backups {
     }
 
     public Optional<SavedTopic> topic(String clusterId, UUID topicId) throws IOException {
-        return folders.newest(topicFolder(clusterId, topicId), Backups::readTopic);
+        return folders.newest(topicFolder(clusterId, topicId), supersededMs, Backups::readTopic);
     }
 
     static SavedTopic readTopic(ByteBuf in) {
@@ -79,8 +87,22 @@ public final class Backups {
     /** Reads a cluster's state. Every cluster with a backup id saves that first, so a missing one counts as corrupt. */
     public SavedCluster cluster(String clusterId, UUID backupId) throws IOException {
         String folder = clusterFolder(clusterId, backupId);
-        return folders.newest(folder, Backups::readCluster)
+        return folders.newest(folder, supersededMs, Backups::readCluster)
                 .orElseThrow(() -> new CorruptObjectException(folder, "is missing"));
+    }
+
+    /** Passes each intact superseded state with its time, oldest first. */
+    public void supersededClusters(String clusterId, UUID backupId, ObjLongConsumer<SavedCluster> reader)
+            throws ObjectStoreException {
+        for (ObjectStore.Listed object : folders.listAll(clusterFolder(clusterId, backupId))) {
+            try {
+                if (object.key().contains(Superseded.PREFIX)) {
+                    reader.accept(folders.read(object, Backups::readCluster), Superseded.timeOf(object));
+                }
+            } catch (CorruptObjectException e) {
+                // Only a restore of this state needs the object, and names it.
+            }
+        }
     }
 
     static SavedCluster readCluster(ByteBuf in) {
@@ -99,8 +121,8 @@ public final class Backups {
 
     /** Tells an operator what to do about a folder that is ahead of the cluster. */
     public static String describeNewer(String folder) {
-        return "the backup is newer than the log, as after restoring a file copy, so it stays as it is. Restore what you need into"
-                + " another cluster. Then delete " + folder + " in the object store to start a new backup";
+        return "another broker has saved a later revision in " + folder
+                + ", which hides this one's. If this lasts, look for a copy of the cluster that uses the same object store";
     }
 
     private static String folder(Origin origin, String kind) {

@@ -39,8 +39,8 @@ public record Catalog(
 
     private static final String CLUSTER_ID = "((?:[\\w*+-]|%\\p{XDigit}{2})+)/";
     private static final String ID = "([\\w-]{22})/";
-    private static final String REVISION = "(?:" + Pattern.quote(Folders.SUPERSEDED) + ")?[\\d-]+";
-    private static final Pattern TOPIC_KEY = Pattern.compile(CLUSTER_ID + ID + Backups.TOPIC + "/" + REVISION);
+    private static final String REVISION = "(?:" + Pattern.quote(Superseded.PREFIX) + ")?[\\d-]+";
+    private static final Pattern TOPIC_KEY = Pattern.compile(CLUSTER_ID + ID + Backups.TOPIC + "/\\d[\\d-]+");
     private static final Pattern CLUSTER_KEY =
             Pattern.compile(CLUSTER_ID + Pattern.quote(Backups.CLUSTER) + ID + REVISION);
 

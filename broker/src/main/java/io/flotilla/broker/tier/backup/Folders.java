@@ -11,7 +11,9 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -21,9 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class Folders {
     /** The format version that this release writes and reads. */
     static final short VERSION = 0;
-
-    /** Starts the name of a revision from another history. It sorts first, so a restore reads it only if the folder has no other. */
-    static final String SUPERSEDED = "-superseded.";
 
     private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
     private static final int MAGIC = 0x464c424b; // "FLBK"
@@ -49,27 +48,55 @@ public final class Folders {
         return deleteBefore(folder, revision);
     }
 
-    /** Copies the revisions that are ahead of a leader's log to where no save deletes them. Call it before the leader's first save. */
-    public void keepAheadOf(String folder, Revision own) throws ObjectStoreException {
-        for (Listed object : listAll(folder)) {
-            String name = object.key().substring(folder.length());
-            if (own.isBehind(name) && object.size() >= HEADER_BYTES && object.size() <= MAX_BYTES) {
-                ByteBuf bytes = Unpooled.wrappedBuffer(store.get(object.key(), 0, (int) object.size()));
-                store.put(folder + SUPERSEDED + name, ObjectStore.Content.of(ByteBufUtil.getBytes(bytes)));
-                LOG.warn(
-                        "The object store has a newer state than the log, as after restoring a file copy. Keeping it as {}",
-                        folder + SUPERSEDED + name);
+    /** Copies a revision of another history to where no save deletes it. */
+    public void keep(Listed object, Revision revision, long nowMs) throws ObjectStoreException {
+        String key = folderOf(object.key()) + Superseded.name(nowMs, revision);
+        copy(object, key);
+        LOG.warn("The object store has a newer state than the log, as after a restore. Keeping it as {}", key);
+    }
+
+    /** The revisions of a term and of later ones. */
+    public static List<Listed> fromTerm(List<Listed> revisions, int term) {
+        return revisions.stream()
+                .filter(object -> Revision.ofKey(object.key()).filter(found -> found.term() >= term).isPresent())
+                .toList();
+    }
+
+    /**
+     * Moves the newest of these revisions in each folder to {@code first}, and deletes the others. A leader's saves then outrank them,
+     * and no folder is ever empty. The leader must have confirmed its leadership since it listed them.
+     */
+    public void demote(List<Listed> revisions, Revision first) throws ObjectStoreException {
+        Map<String, Listed> newest = new TreeMap<>();
+        revisions.forEach(object -> newest.put(folderOf(object.key()) + first, object));
+        for (Map.Entry<String, Listed> move : newest.entrySet()) {
+            copy(move.getValue(), move.getKey());
+        }
+        for (Listed object : revisions) {
+            if (!newest.containsKey(object.key())) {
+                store.delete(List.of(object.key()));
             }
         }
+    }
+
+    private void copy(Listed from, String to) throws ObjectStoreException {
+        if (from.size() >= HEADER_BYTES && from.size() <= MAX_BYTES) {
+            ByteBuf bytes = Unpooled.wrappedBuffer(store.get(from.key(), 0, (int) from.size()));
+            store.put(to, ObjectStore.Content.of(ByteBufUtil.getBytes(bytes)));
+        }
+    }
+
+    static String folderOf(String key) {
+        return key.substring(0, key.lastIndexOf('/') + 1);
     }
 
     /** Returns false if the folder has a later revision. */
     boolean deleteBefore(String folder, Revision revision) throws ObjectStoreException {
         String limit = folder + revision;
-        List<Listed> revisions = store.list(folder, "").objects();
+        List<Listed> revisions = listAll(folder);
         List<String> earlier = revisions.stream()
                 .map(Listed::key)
-                .filter(key -> key.compareTo(limit) < 0 && !key.contains(SUPERSEDED))
+                .filter(key -> key.compareTo(limit) < 0 && !key.contains(Superseded.PREFIX)).limit(ObjectStore.MAX_KEYS)
                 .toList();
         if (!earlier.isEmpty()) {
             store.delete(earlier);
@@ -80,7 +107,7 @@ public final class Folders {
     /** The name of the newest revision; empty if that is missing or corrupt. */
     public Optional<String> intactRevision(String folder) throws ObjectStoreException {
         List<Listed> revisions = listAll(folder);
-        revisions.removeIf(listed -> listed.key().contains(SUPERSEDED));
+        revisions.removeIf(listed -> listed.key().contains(Superseded.PREFIX));
         if (revisions.isEmpty()) {
             return Optional.empty();
         }
@@ -99,8 +126,13 @@ public final class Folders {
 
     /** Reads the newest revision, if there is any. */
     public <T> Optional<T> newest(String folder, Function<ByteBuf, T> reader) throws IOException {
+        return newest(folder, Superseded.NONE, reader);
+    }
+
+    /** Prefers the revision that was {@link Superseded} at a time. */
+    <T> Optional<T> newest(String folder, long supersededMs, Function<ByteBuf, T> reader) throws IOException {
         List<Listed> revisions = listAll(folder);
-        return revisions.isEmpty() ? Optional.empty() : Optional.of(read(revisions.get(revisions.size() - 1), reader));
+        return revisions.isEmpty() ? Optional.empty() : Optional.of(read(Superseded.choose(revisions, supersededMs), reader));
     }
 
     <T> T read(Listed object, Function<ByteBuf, T> reader) throws ObjectStoreException, CorruptObjectException {
@@ -125,7 +157,12 @@ public final class Folders {
     }
 
     public List<Listed> listAll(String prefix) throws ObjectStoreException {
-        ObjectStore.Page page = store.list(prefix, "");
+        return listAll(prefix, "");
+    }
+
+    /** Lists the objects whose keys sort after one. */
+    public List<Listed> listAll(String prefix, String after) throws ObjectStoreException {
+        ObjectStore.Page page = store.list(prefix, after);
         List<Listed> all = new ArrayList<>(page.objects());
         while (page.hasMore()) {
             page = store.list(prefix, page.lastKey());

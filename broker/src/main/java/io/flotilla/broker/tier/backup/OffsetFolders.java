@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Saves and reads the offsets of groups, in one folder for each coordinator. Blocks; thread-safe. */
@@ -64,14 +65,19 @@ public final class OffsetFolders {
 
     /** Reads every folder of a cluster, and keeps the result in memory until {@link #forget}. */
     public List<Folder> readAll(ObjectStore store, String clusterId) throws ObjectStoreException {
+        return readAll(store, clusterId, Superseded.NONE);
+    }
+
+    /** Prefers the offsets that were {@link Superseded} at a time. */
+    public List<Folder> readAll(ObjectStore store, String clusterId, long supersededMs) throws ObjectStoreException {
         Folders folders = new Folders(store);
         Map<Listed, SavedOffsets> read = new HashMap<>();
         List<Folder> all = new ArrayList<>();
         for (String kind : List.of(COMMITTED, SHARED)) {
-            Map<String, Listed> newest = new TreeMap<>();
-            folders.listAll(Origin.clusterPrefix(clusterId) + kind)
-                    .forEach(object -> newest.put(prefixOf(object), object));
-            for (Listed object : newest.values()) {
+            Map<String, List<Listed>> byFolder = folders.listAll(Origin.clusterPrefix(clusterId) + kind).stream()
+                    .collect(Collectors.groupingBy(OffsetFolders::prefixOf, TreeMap::new, Collectors.toList()));
+            for (List<Listed> revisions : byFolder.values()) {
+                Listed object = Superseded.choose(revisions, supersededMs);
                 try {
                     SavedOffsets known = recent.get(object);
                     SavedOffsets saved = known != null ? known : readOrNewer(folders, object);
@@ -118,7 +124,7 @@ public final class OffsetFolders {
     }
 
     private static String prefixOf(Listed object) {
-        return object.key().substring(0, object.key().lastIndexOf('/') + 1);
+        return Folders.folderOf(object.key());
     }
 
     private static SavedOffsets decode(ByteBuf in) {

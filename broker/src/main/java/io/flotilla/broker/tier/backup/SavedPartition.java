@@ -37,11 +37,11 @@ public record SavedPartition(long logStartOffset, Manifest manifest) {
         return new SavedPartition(start, new Manifest(end, manifest.term() + 1, objects, epochs, end, end));
     }
 
-    void write(ByteBuf out) {
+    public void write(ByteBuf out) {
         ManifestCodec.write(out.writeLong(logStartOffset), manifest);
     }
 
-    static SavedPartition read(ByteBuf in) {
+    public static SavedPartition read(ByteBuf in) {
         return new SavedPartition(in.readLong(), ManifestCodec.read(in));
     }
 }

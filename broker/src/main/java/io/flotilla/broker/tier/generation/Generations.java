@@ -29,9 +29,9 @@ public final class Generations {
         return folder(origin, "generations");
     }
 
-    /** Saves a generation under a number that rises with each attempt of one term. */
-    public void save(SavedGeneration saved, long number) throws ObjectStoreException {
-        folders.save(folder(origin), new Revision(saved.term(), number), saved::write);
+    /** Saves a generation under a revision whose position rises with each attempt of one term. */
+    public void save(SavedGeneration saved, Revision revision) throws ObjectStoreException {
+        folders.save(folder(origin), revision, saved::write);
     }
 
     /** Empty until a leader has begun to copy the partition. */
@@ -44,7 +44,7 @@ public final class Generations {
         return folder(origin, "superseded");
     }
 
-    /** Keeps a generation with records that the log has lost. It replaces none that an earlier recovery left. */
+    /** Before format version 8, keeps a generation with records that the log has lost. It replaces none that an earlier recovery left. */
     public void saveSuperseded(SavedGeneration saved) throws ObjectStoreException {
         folders.save(
                 supersededFolder(origin) + new Revision(saved.lastUploadTerm(), 0) + "/", Revision.ONLY, saved::write);

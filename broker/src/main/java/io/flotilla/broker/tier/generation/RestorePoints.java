@@ -3,6 +3,7 @@ package io.flotilla.broker.tier.generation;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
@@ -113,10 +114,24 @@ public final class RestorePoints {
                 List.of(problem.formatted(Origin.topicPrefix(source.clusterId(), source.topicId()))));
     }
 
-    /** Like {@link #find}, but takes the copy that a forced recovery has superseded, if there is one. */
-    public RestorePoint findBeforeRecovery(Origin source) throws IOException {
-        Optional<SavedGeneration> old = new Generations(store, source).superseded();
-        return old.isEmpty() ? find(source) : adopt(new RestorePoint(SavedPartition.EMPTY, old.get(), List.of()));
+    /** Like {@link #find}, but takes the history that was {@link Superseded} at a time, if there is one. */
+    public RestorePoint find(Origin source, long supersededMs) throws IOException {
+        Optional<RestorePoint> old = superseded(source, supersededMs);
+        return old.isPresent() ? old.get() : find(source);
+    }
+
+    /** The state in which a partition would begin if it were restored from the history that was {@link Superseded} at a time. */
+    public Optional<RestorePoint> superseded(Origin source, long atMs) throws IOException {
+        List<Long> times = atMs == Superseded.NONE ? List.of() : SupersededHistory.times(store, source);
+        Optional<Long> time = atMs == Superseded.LAST
+                ? times.stream().max(Long::compare)
+                : Superseded.nearest(times, Long::longValue, atMs);
+        if (time.isPresent()) {
+            return Optional.of(adopt(SupersededHistory.read(store, source, time.get()).point()));
+        }
+        Optional<SavedGeneration> old =
+                atMs == Superseded.LAST ? new Generations(store, source).superseded() : Optional.empty();
+        return old.isEmpty() ? Optional.empty() : Optional.of(adopt(new RestorePoint(SavedPartition.EMPTY, old.get(), List.of())));
     }
 
     /** Turns what was saved into the state in which a restored partition begins, without the objects that are missing. */

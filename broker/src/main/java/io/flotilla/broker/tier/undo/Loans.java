@@ -5,6 +5,7 @@ import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.generation.SupersededHistory;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -108,9 +109,11 @@ public record Loans(ObjectStore store, MetadataImage image, long nowMs) {
         RestorePoint saved = points.saved(borrower);
         RestorePoint point =
                 saved.problems().isEmpty() ? saved : points.base(borrower).orElse(saved);
-        return Stream.concat(
-                point.objects().stream().map(point::key),
-                UndoList.read(store, borrower).keys());
+        return Stream.of(
+                        point.objects().stream().map(point::key),
+                        UndoList.read(store, borrower).keys(),
+                        SupersededHistory.keysAfter(store, borrower, Long.MIN_VALUE).stream())
+                .flatMap(keys -> keys);
     }
 
     private String folder(Origin owner) {

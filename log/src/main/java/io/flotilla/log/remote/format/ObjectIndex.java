@@ -100,7 +100,7 @@ public record ObjectIndex(
     }
 
     /** The length of the index, trailer included, according to the last bytes of an object. */
-    private static int lengthFrom(String key, ByteBuffer end) throws CorruptObjectException {
+    static int lengthFrom(String key, ByteBuffer end) throws CorruptObjectException {
         if (end.remaining() < TRAILER_BYTES || end.getInt(end.limit() - Integer.BYTES) != MAGIC) {
             throw new CorruptObjectException(key, "does not end with an index");
         }

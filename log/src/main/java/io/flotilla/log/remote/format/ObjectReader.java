@@ -39,10 +39,23 @@ public final class ObjectReader {
 
     /** Reads an object's index, and checks that it is the object that the manifest describes. */
     public ObjectIndex index(RemoteObject object) throws ObjectStoreException, CorruptObjectException {
-        Origin origin = object.origin();
-        ObjectName name = object.name();
-        long size = object.size();
-        int indexBytes = object.indexBytes();
+        return index(object.origin(), object.name(), object.size(), object.indexBytes());
+    }
+
+    /** Reads the index of an object that no manifest describes. */
+    public ObjectIndex index(Origin origin, ObjectName name, long size)
+            throws ObjectStoreException, CorruptObjectException {
+        String key = keys.apply(origin, name);
+        int trailer = ObjectIndex.TRAILER_BYTES;
+        int indexBytes = ObjectIndex.lengthFrom(key, get(key, Math.max(0, size - trailer), trailer));
+        if (indexBytes < trailer || indexBytes > size) {
+            throw new CorruptObjectException(key, "has an index of " + indexBytes + " bytes");
+        }
+        return index(origin, name, size, indexBytes);
+    }
+
+    private ObjectIndex index(Origin origin, ObjectName name, long size, int indexBytes)
+            throws ObjectStoreException, CorruptObjectException {
         String key = keys.apply(origin, name);
         ObjectIndex index = ObjectIndex.decode(key, get(key, size - indexBytes, indexBytes));
         if (!index.topicId().equals(origin.topicId())

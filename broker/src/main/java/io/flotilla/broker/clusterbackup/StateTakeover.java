@@ -1,0 +1,126 @@
+package io.flotilla.broker.clusterbackup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.lifecycle.Replicas;
+import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.tier.BackupAlert;
+import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.Superseded;
+import io.flotilla.log.remote.ObjectStore.Listed;
+import io.flotilla.wire.frame.ErrorCode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Prepares a folder of the cluster's state for a leader's first save, by the rule that partitions follow: a revision that the leader's
+ * log cannot explain stays as superseded, and the leader's saves become the newest. Runs on the metadata loop.
+ */
+final class StateTakeover {
+    /** The revisions are small and never expire, so only their report ends. */
+    private static final long REPORT_MS = TimeUnit.DAYS.toMillis(7);
+
+    private final BackupContext context;
+    private final Replicas replicas;
+
+    /** By folder, the last term in which this broker has taken it over. */
+    private final Map<String, Integer> terms = new HashMap<>();
+
+    /** When the revisions in those folders were superseded. */
+    private final NavigableSet<Long> times = new TreeSet<>();
+
+    StateTakeover(BackupContext context, Replicas replicas) {
+        this.context = context;
+        this.replicas = replicas;
+    }
+
+    /** Does the work once in each term. Fails if this broker no longer leads the log whose state the folder holds. */
+    CompletableFuture<Void> ensure(String folder, PartitionId log, int term) {
+        if (isDone(folder, term)) {
+            return completedFuture(null);
+        }
+        return context.call(store -> new Folders(store).listAll(folder))
+                .thenCompose(listed -> takeOver(listed, log, term))
+                .thenRun(() -> terms.put(folder, term));
+    }
+
+    boolean isDone(String folder, int term) {
+        return terms.getOrDefault(folder, -1) == term;
+    }
+
+    /** Forgets the folders of deleted topics. */
+    void forget(String folder) {
+        terms.remove(folder);
+    }
+
+    private CompletableFuture<?> takeOver(List<Listed> listed, PartitionId log, int term) {
+        listed.forEach(revision -> times.add(Superseded.timeOf(revision)));
+        Optional<Revision> saved = listed.isEmpty()
+                ? Optional.empty()
+                : Revision.ofKey(listed.get(listed.size() - 1).key());
+        if (saved.isEmpty()) {
+            return completedFuture(null);
+        }
+        return isForeign(saved.get(), log, term)
+                .thenComposeAsync(
+                        foreign -> foreign ? supersede(listed, saved.get(), term) : completedFuture(null),
+                        context.loop());
+    }
+
+    /** A successor's revision looks foreign too, so the leader confirms that it had none when it listed the folder. */
+    private CompletableFuture<Boolean> isForeign(Revision saved, PartitionId log, int term) {
+        ReplicaView replica = replicas.get(log);
+        if (replica == null) {
+            throw notLeader();
+        }
+        // The metadata's position is the offset of its last record.
+        long endOffset = saved.position() + (log.equals(PartitionId.METADATA) ? 1 : 0);
+        return replica.ask(() -> replica.stored().backup().isForeign(saved.term(), endOffset, term)
+                ? replica.confirm().thenApply(confirmed -> {
+                    if (!confirmed || replica.term() != term) {
+                        throw notLeader();
+                    }
+                    return true;
+                })
+                : completedFuture(false));
+    }
+
+    private static ApiException notLeader() {
+        return new ApiException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The leader has changed");
+    }
+
+    private CompletableFuture<Void> supersede(List<Listed> listed, Revision saved, int term) {
+        long nowMs = context.nowMs();
+        Revision first = context.tier().revision(term, 0);
+        return context.call(store -> {
+                    Folders folders = new Folders(store);
+                    folders.keep(listed.get(listed.size() - 1), saved, nowMs);
+                    folders.demote(Folders.fromTerm(listed, term), first);
+                    return nowMs;
+                })
+                .thenAccept(times::add);
+    }
+
+    /** One for each superseded revision of the last days; the health check merges those of one restore. */
+    List<BackupAlert> alerts() {
+        times.headSet(Math.max(Superseded.NONE, context.nowMs() - REPORT_MS), true).clear();
+        return times.stream()
+                .map(timeMs -> timeMs - timeMs % 1_000)
+                .distinct()
+                .map(timeMs -> BackupAlert.superseded(
+                        "",
+                        timeMs,
+                        "the object store keeps the settings, users, ACLs and group offsets from before a restore or recovery until"
+                                + " you delete them. To get them back with the records, " + Superseded.clusterCommand(timeMs)))
+                .toList();
+    }
+}

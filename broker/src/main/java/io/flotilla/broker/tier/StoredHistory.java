@@ -1,0 +1,186 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.tier.generation.Generations;
+import io.flotilla.broker.tier.generation.RestorePoint;
+import io.flotilla.broker.tier.generation.SavedGeneration;
+import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ManifestChange;
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStore.Listed;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.log.remote.format.ObjectIndex;
+import io.flotilla.log.remote.format.ObjectReader;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * What the store has of a partition when a term begins. Corrupt lists count as empty. Methods that take the store block.
+ *
+ * @param newestObjects the tiered objects from the end of the saved manifest on that no superseded history keeps yet, with their sizes
+ * @param kept what earlier leaders have superseded, oldest first
+ */
+record StoredHistory(
+        Origin origin,
+        SavedPartition tiered,
+        SavedGeneration copy,
+        Map<ObjectName, Long> newestObjects,
+        List<RestorePoint> kept) {
+
+    /** @param ownEndOffset of the leader's manifest */
+    static StoredHistory read(ObjectStore store, Origin origin, long ownEndOffset) throws IOException {
+        SavedPartition tiered = unlessCorrupt(store, objects -> Optional.of(new Backups(objects).partition(origin)))
+                .orElse(SavedPartition.EMPTY);
+        Generations generations = new Generations(store, origin);
+        SavedGeneration copy =
+                unlessCorrupt(store, objects -> generations.newest()).orElse(SavedGeneration.NONE);
+
+        List<RestorePoint> kept = new ArrayList<>();
+        if (copy.exists()) {
+            unlessCorrupt(store, objects -> generations.superseded())
+                    .ifPresent(old -> kept.add(new RestorePoint(SavedPartition.EMPTY, old, List.of())));
+        }
+        Set<String> keptKeys = new HashSet<>();
+        for (long timeMs : SupersededHistory.times(store, origin)) {
+            unlessCorrupt(store, objects -> Optional.of(SupersededHistory.read(objects, origin, timeMs)))
+                    .ifPresent(history -> {
+                        kept.add(history.point());
+                        history.keys().forEach(keptKeys::add);
+                    });
+        }
+
+        long from = Math.min(
+                ownEndOffset,
+                last(tiered.manifest()).map(RemoteObject::baseOffset).orElse(0L));
+        Map<ObjectName, Long> newest = new LinkedHashMap<>();
+        for (Listed object : new Folders(store).listAll(origin.prefix(), origin.prefix() + new ObjectName(from, 0, 0, 0))) {
+            ObjectName.parse(object.key().substring(origin.prefix().length()))
+                    .filter(name -> !keptKeys.contains(object.key()))
+                    .ifPresent(name -> newest.put(name, object.size()));
+        }
+        return new StoredHistory(origin, tiered, copy, newest, kept);
+    }
+
+    private static <T> Optional<T> unlessCorrupt(ObjectStore store, StoreCalls.Call<Optional<T>> read)
+            throws IOException {
+        try {
+            return read.run(store);
+        } catch (CorruptObjectException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The last object of the saved manifest. */
+    Optional<RemoteObject> lastSaved() {
+        return last(tiered.manifest());
+    }
+
+    private static Optional<RemoteObject> last(Manifest manifest) {
+        List<RemoteObject> objects = manifest.objects();
+        return objects.isEmpty() ? Optional.empty() : Optional.of(objects.get(objects.size() - 1));
+    }
+
+    /** Whether another history has tiered objects here. Call it on the replica's loop, before the leader's first upload. */
+    boolean hasForeignObjects(Leadership leader) {
+        Manifest own = leader.log().manifest();
+        return lastSaved().filter(theirs -> isForeign(theirs, own)).isPresent()
+                || newestObjects.keySet().stream()
+                        .filter(name -> !own.names(name))
+                        .anyMatch(name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()));
+    }
+
+    /** A manifest also loses objects when tiering is switched off, but then it is the later one, and so are their replacements. */
+    private boolean isForeign(RemoteObject theirs, Manifest own) {
+        return own.find(theirs.endOffset() - 1)
+                .map(ours -> !ours.equals(theirs) && ours.uploadedMs() < theirs.uploadedMs())
+                .orElse(theirs.endOffset() > own.endOffset()
+                        && tiered.manifest().index() > own.index());
+    }
+
+    /** Likewise for the copy. It stays foreign if a leader kept it and then failed to replace it. */
+    boolean hasForeignCopy(Leadership leader) {
+        return copy.exists()
+                && (copy.lastUploadTerm() >= leader.term()
+                        || leader.log().backup().hasDivergedFrom(copy.generation())
+                        || kept.stream().map(RestorePoint::copy).anyMatch(copy::equals));
+    }
+
+    /** All of it, with the uploads that followed the manifest's last save. */
+    SupersededHistory whole(ObjectStore store) throws ObjectStoreException {
+        SavedPartition longer = new SavedPartition(tiered.logStartOffset(), extendManifest(store));
+        RestorePoint point = copy.exists() && copy.generation().endOffset() >= longer.endOffset()
+                ? new RestorePoint(SavedPartition.EMPTY, copy, List.of())
+                : new RestorePoint(longer, SavedGeneration.NONE, List.of());
+        Set<String> others = new LinkedHashSet<>();
+        tiered.manifest().from(tiered.logStartOffset()).forEach(object -> others.add(object.key()));
+        newestObjects.keySet().forEach(name -> others.add(origin.prefix() + name));
+        point.objects().forEach(object -> others.remove(point.key(object)));
+        return new SupersededHistory(point, List.copyOf(others));
+    }
+
+    /** Even an upload that never committed holds only committed records, so any objects without a gap will do. */
+    private Manifest extendManifest(ObjectStore store) throws ObjectStoreException {
+        Manifest manifest = tiered.manifest();
+        for (ObjectName name : longestChain()) {
+            long size = newestObjects.getOrDefault(name, 0L);
+            try {
+                ObjectIndex index = new ObjectReader(store).index(origin, name, size);
+                RemoteObject object = new RemoteObject(
+                        origin,
+                        name.baseOffset(),
+                        name.endOffset(),
+                        name.term(),
+                        name.nonce(),
+                        size,
+                        (int) (size - index.dataBytes()),
+                        index.maxTimestamp(),
+                        lastSaved().map(RemoteObject::uploadedMs).orElse(Math.max(0, index.maxTimestamp())));
+                manifest = manifest.apply(
+                        manifest.index() + 1,
+                        Math.max(manifest.term(), name.term()),
+                        new ManifestChange.Uploaded(object, index.epochs(), tiered.logStartOffset()));
+            } catch (CorruptObjectException e) {
+                break;
+            }
+        }
+        return manifest;
+    }
+
+    /** Failed uploads leave objects that start at the same offset and lead nowhere. */
+    private Deque<ObjectName> longestChain() {
+        long start = tiered.endOffset();
+        NavigableMap<Long, ObjectName> byEnd = new TreeMap<>();
+        for (ObjectName name : newestObjects.keySet()) {
+            boolean continues = name.baseOffset() == start
+                    || name.baseOffset() == tiered.manifest().endOffset()
+                    || byEnd.containsKey(name.baseOffset());
+            if (continues && name.endOffset() > name.baseOffset()) {
+                byEnd.putIfAbsent(name.endOffset(), name);
+            }
+        }
+        Deque<ObjectName> chain = new ArrayDeque<>();
+        ObjectName next = byEnd.isEmpty() ? null : byEnd.lastEntry().getValue();
+        for (; next != null; next = byEnd.get(next.baseOffset())) {
+            chain.addFirst(next);
+        }
+        return chain;
+    }
+}

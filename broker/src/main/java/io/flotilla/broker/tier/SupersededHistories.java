@@ -1,0 +1,131 @@
+package io.flotilla.broker.tier;
+
+import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.tier.backup.Superseded;
+import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.log.remote.Origin;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Reports a partition's superseded histories, and deletes each once retention would have deleted all its records. */
+final class SupersededHistories implements Job {
+    private static final long MIN_KEEP_MS = TimeUnit.DAYS.toMillis(1);
+
+    /** A restore that finds a history at the last moment has this long to borrow its objects. */
+    private static final long GRACE_MS = 60_000;
+
+    private static final long FOREVER = Long.MAX_VALUE / 2;
+
+    private final Leadership leader;
+    private final ReplicaView replica;
+    private final Takeover takeover;
+    private final UndoWindow undo;
+    private final PartitionCopy copy;
+    private final TierServices services;
+
+    /** When they were superseded, oldest first, as of the last listing. */
+    private List<Long> times = List.of();
+
+    private long nextListingMs = Long.MIN_VALUE;
+
+    SupersededHistories(
+            Leadership leader, Takeover takeover, UndoWindow undo, PartitionCopy copy, TierServices services) {
+        this.leader = leader;
+        this.replica = leader.replica();
+        this.takeover = takeover;
+        this.undo = undo;
+        this.copy = copy;
+        this.services = services;
+    }
+
+    /** The histories that were superseded up to this time have expired. A restored retention may be too short, hence the pause. */
+    static long expiredUpToMs(ReplicaView replica, long nowMs) {
+        return replica.isCleanupPaused() ? Long.MIN_VALUE : nowMs - keepMs(replica) - GRACE_MS;
+    }
+
+    private static long keepMs(ReplicaView replica) {
+        long retentionMs = replica.config().retentionMs();
+        long atLeastMs = Math.max(MIN_KEEP_MS, replica.config().tiering().deleteDelayMs());
+        return replica.config().delete() && retentionMs >= 0
+                ? Math.min(FOREVER, Math.max(retentionMs, atLeastMs))
+                : FOREVER;
+    }
+
+    List<BackupAlert> alerts() {
+        return times.stream()
+                .map(timeMs -> BackupAlert.superseded(replica.name(), timeMs, describe(timeMs)))
+                .toList();
+    }
+
+    private String describe(long timeMs) {
+        long keepMs = keepMs(replica);
+        String until = keepMs == FOREVER
+                ? "you delete " + SupersededHistory.folder(leader.origin(), timeMs)
+                : Superseded.format(timeMs + keepMs);
+        String time = Superseded.format(timeMs);
+        String command = replica.topic().equals(TopicNames.SCHEMAS)
+                ? Superseded.clusterCommand(timeMs)
+                : "run `flotilla topic restore %1$s --as %1$s-%2$s --superseded-at %3$s`"
+                        .formatted(replica.topic(), time.replaceAll("[-:]", ""), time);
+        return "the object store keeps its history from before a restore or recovery until " + until
+                + ". To get those records back, " + command;
+    }
+
+    @Override
+    public String action() {
+        return "check its superseded histories";
+    }
+
+    @Override
+    public boolean isDue() {
+        return takeover.isDone() && (services.elapsedMs() >= nextListingMs || hasExpired());
+    }
+
+    private boolean hasExpired() {
+        return !times.isEmpty()
+                && times.get(0)
+                        <= expiredUpToMs(replica, services.environment().clock().millis());
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        if (services.elapsedMs() < nextListingMs) {
+            return copy.isLoaded() ? delete(times.get(0)).thenRun(() -> nextListingMs = Long.MIN_VALUE) : copy.load();
+        }
+        return copy.call(store -> SupersededHistory.times(store, leader.origin()))
+                .thenAccept(found -> {
+                    times = found;
+                    // Only a takeover adds one, but an operator may delete one.
+                    nextListingMs = found.isEmpty()
+                            ? Long.MAX_VALUE
+                            : services.elapsedMs() + services.settings().recheckMs();
+                });
+    }
+
+    /** Sweeps would miss the objects, because they spare those of later terms and from before a recovery. */
+    private CompletableFuture<?> delete(long timeMs) {
+        Origin origin = leader.origin();
+        return copy.call(store -> SupersededHistory.read(store, origin, timeMs))
+                .thenCompose(history -> leader.confirm().thenCompose(confirmed -> undo.unneeded(unshared(history))))
+                .thenCompose(keys -> services.store().delete(replica.loop(), keys))
+                .thenCompose(count -> copy.call(store -> {
+                    SupersededHistory.delete(store, origin, timeMs);
+                    return count;
+                }));
+    }
+
+    private List<String> unshared(SupersededHistory history) {
+        Set<String> live = new HashSet<>();
+        leader.log().manifest().objects().forEach(object -> live.add(object.key()));
+        copy.saved().generation().objects().forEach(object -> live.add(object.copyKey()));
+        Origin origin = leader.origin();
+        return history.keys()
+                .filter(key -> key.startsWith(origin.prefix()) || key.startsWith(origin.copyPrefix()))
+                .filter(key -> !live.contains(key))
+                .toList();
+    }
+}

@@ -1,0 +1,154 @@
+package io.flotilla.broker.tier;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.tier.generation.Generations;
+import io.flotilla.broker.tier.generation.SavedGeneration;
+import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.broker.tier.undo.UndoList;
+import io.flotilla.log.remote.Generation;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStore.Listed;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.wire.format.FormatGate;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A leader's first work in the store. If the store has what the log cannot explain, as after a restore or a forced recovery, the leader
+ * keeps that as a {@link SupersededHistory}, and makes its own saves the newest. It need not know that a restore has happened.
+ *
+ * <p>A successor's saves look the same. So the leader reads first, then confirms its leadership, and changes only what it has read.
+ */
+final class Takeover implements Job {
+    private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
+
+    private final Leadership leader;
+    private final Origin origin;
+    private final PartitionCopy copy;
+    private final TierServices services;
+    private final BooleanSupplier usesStore;
+    private boolean done;
+    private Optional<RemoteObject> lastSaved = Optional.empty();
+
+    /** @param outranking the revisions that would hide this leader's saves */
+    private record Found(StoredHistory history, List<Listed> outranking) {}
+
+    Takeover(Leadership leader, PartitionCopy copy, TierServices services, BooleanSupplier usesStore) {
+        this.leader = leader;
+        this.origin = leader.origin();
+        this.copy = copy;
+        this.services = services;
+        this.usesStore = usesStore;
+    }
+
+    @Override
+    public String action() {
+        return "continue its backup";
+    }
+
+    /** No other job may run while this one is due. */
+    @Override
+    public boolean isDue() {
+        return !done && usesStore.getAsBoolean();
+    }
+
+    boolean isDone() {
+        return done;
+    }
+
+    /** The last object of the manifest that earlier leaders of this history saved. */
+    Optional<RemoteObject> lastSaved() {
+        return lastSaved;
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        long ownEndOffset = leader.log().manifest().endOffset();
+        return copy.call(store -> read(store, ownEndOffset))
+                .thenCompose(this::takeOver)
+                .thenRun(() -> {
+                    copy.unload();
+                    done = true;
+                });
+    }
+
+    private Found read(ObjectStore store, long ownEndOffset) throws IOException {
+        List<Listed> outranking = new ArrayList<>();
+        for (String folder : List.of(Backups.manifestFolder(origin), Generations.folder(origin), UndoList.folder(origin))) {
+            outranking.addAll(Folders.fromTerm(new Folders(store).listAll(folder), leader.term()));
+        }
+        return new Found(StoredHistory.read(store, origin, ownEndOffset), outranking);
+    }
+
+    private CompletableFuture<?> takeOver(Found found) {
+        leader.requireCurrent();
+        StoredHistory history = found.history();
+        boolean hasForeignObjects = history.hasForeignObjects(leader);
+        boolean hasForeignCopy = history.hasForeignCopy(leader);
+        lastSaved = hasForeignObjects ? Optional.empty() : history.lastSaved();
+        if (!hasForeignObjects && !hasForeignCopy && found.outranking().isEmpty()) {
+            return completedFuture(null);
+        }
+        SavedPartition own =
+                new SavedPartition(leader.log().logStartOffset(), leader.log().manifest());
+        Revision first = services.revision(leader.term(), 0);
+        return leader.confirm()
+                .thenCompose(confirmed -> copy.call(store -> {
+                    if (hasForeignObjects || hasForeignCopy) {
+                        keep(store, history, hasForeignObjects);
+                    }
+                    new Folders(store).demote(found.outranking(), first);
+                    if (hasForeignObjects) {
+                        new Backups(store).savePartition(origin, first, own);
+                    }
+                    if (hasForeignCopy) {
+                        new Generations(store, origin)
+                                .save(new SavedGeneration(leader.term(), SavedGeneration.NEVER, Generation.EMPTY), first);
+                    }
+                    return first;
+                }));
+    }
+
+    private void keep(ObjectStore store, StoredHistory history, boolean hasForeignObjects) throws IOException {
+        if (!services.allows(FormatGate.SUPERSEDED_HISTORIES)) {
+            keepInOldFormat(store, history.copy(), hasForeignObjects);
+            return;
+        }
+        long nowMs = services.environment().clock().millis();
+        history.whole(store).save(store, origin, nowMs);
+        LOG.warn(
+                "{}: the object store is ahead of the log, as after a restore. Keeping its history as {}, and starting a new backup",
+                leader.replica().name(),
+                SupersededHistory.folder(origin, nowMs));
+    }
+
+    /** An older broker may lead next. Its sweeps spare only a superseded copy, and all objects up to that copy's term. */
+    private void keepInOldFormat(ObjectStore store, SavedGeneration old, boolean hasForeignObjects) throws IOException {
+        boolean canKeep = !hasForeignObjects && services.allows(FormatGate.SUPERSEDED_GENERATIONS);
+        if (canKeep) {
+            new Generations(store, origin).saveSuperseded(old);
+        }
+        if (!canKeep || old.lastUploadTerm() >= leader.term()) {
+            throw new IllegalStateException("the backup is newer than the log, as after a restore, so it stays as it is. Finish the"
+                    + " upgrade: from format version " + FormatGate.SUPERSEDED_HISTORIES.since()
+                    + " on, brokers keep it and start a new backup");
+        }
+        LOG.warn(
+                "{}: starting a new backup, because the old one has records that the log has lost."
+                        + " `flotilla topic restore --before-recovery` reads the old one until you delete {} in the object store",
+                leader.replica().name(),
+                Generations.supersededFolder(origin));
+    }
+}

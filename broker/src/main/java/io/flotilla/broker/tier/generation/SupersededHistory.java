@@ -1,0 +1,93 @@
+package io.flotilla.broker.tier.generation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.format.CorruptObjectException;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What the store had of a partition when a leader found it ahead of the log. No sweep deletes its objects while it exists. It is saved
+ * once and lists the objects itself, so it depends on no manifest. Immutable; methods that take the store block.
+ *
+ * @param point what a restore of this history takes
+ * @param otherKeys further objects that the log of this history may name, and needs if its volumes return
+ */
+public record SupersededHistory(RestorePoint point, List<String> otherKeys) {
+    /** The prefix of all superseded histories of a partition. */
+    public static String folder(Origin origin) {
+        return Origin.topicPrefix(origin.clusterId(), origin.topicId()) + "superseded-histories/" + origin.partition()
+                + "/";
+    }
+
+    /** The prefix of the history that was superseded at a time, in milliseconds since the epoch. */
+    public static String folder(Origin origin, long timeMs) {
+        return folder(origin) + timeMs + "/";
+    }
+
+    /** When a partition's histories were superseded, oldest first. */
+    public static List<Long> times(ObjectStore store, Origin origin) throws ObjectStoreException {
+        String folder = folder(origin);
+        return new Folders(store)
+                .listAll(folder).stream()
+                        .map(object -> object.key().substring(folder.length()).split("/", -1)[0])
+                        .filter(time -> time.matches("\\d{1,18}"))
+                        .map(Long::valueOf)
+                        .sorted()
+                        .toList();
+    }
+
+    /** Throws {@link CorruptObjectException} if the history is corrupt or missing. */
+    public static SupersededHistory read(ObjectStore store, Origin origin, long timeMs) throws IOException {
+        String folder = folder(origin, timeMs);
+        return new Folders(store)
+                .newest(folder, SupersededHistory::decode)
+                .orElseThrow(() -> new CorruptObjectException(folder, "is missing"));
+    }
+
+    /** The keys of the objects of all histories that were superseded after a time. */
+    public static Set<String> keysAfter(ObjectStore store, Origin origin, long afterMs) throws IOException {
+        Set<String> keys = new HashSet<>();
+        for (long timeMs : times(store, origin)) {
+            if (timeMs > afterMs) {
+                read(store, origin, timeMs).keys().forEach(keys::add);
+            }
+        }
+        return keys;
+    }
+
+    public Stream<String> keys() {
+        return Stream.concat(point.objects().stream().map(point::key), otherKeys.stream());
+    }
+
+    public void save(ObjectStore store, Origin origin, long nowMs) throws ObjectStoreException {
+        new Folders(store).save(folder(origin, nowMs), Revision.ONLY, this::encode);
+    }
+
+    public static void delete(ObjectStore store, Origin origin, long timeMs) throws ObjectStoreException {
+        store.delete(List.of(folder(origin, timeMs) + Revision.ONLY));
+    }
+
+    private void encode(ByteBuf out) {
+        byte[] lines = String.join("\n", otherKeys).getBytes(UTF_8);
+        point.tiered().write(out.writeInt(lines.length).writeBytes(lines));
+        point.copy().write(out);
+    }
+
+    private static SupersededHistory decode(ByteBuf in) {
+        List<String> otherKeys =
+                in.readSlice(in.readInt()).toString(UTF_8).lines().toList();
+        return new SupersededHistory(
+                new RestorePoint(SavedPartition.read(in), SavedGeneration.read(in), List.of()), otherKeys);
+    }
+}

@@ -1,0 +1,252 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.Superseded;
+import io.flotilla.broker.tier.generation.RestorePoint;
+import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.workloads.TierWorkload;
+import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeBackupRequest;
+import io.flotilla.wire.message.DescribeBackupResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import io.flotilla.wire.message.RescueTopicRequest;
+import io.flotilla.wire.message.RescueTopicResponse;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import io.flotilla.wire.record.Records;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Restores snapshots of one moment, which the brokers cannot detect, and checks what the object store keeps. */
+@Tag("ci")
+class SupersededHistoryTest {
+    private static final String TIERED = "remote.storage.enable";
+    private static final String COPIED = "backup.enable";
+
+    private CalmCluster cluster;
+    private SimObjectStore store;
+    private Origin origin;
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void eachRestoreKeepsItsHistoryAndUploadsContinue(String setting) {
+        List<MemoryFileSystem> snapshot = begin(setting);
+        List<String> written = new ArrayList<>();
+        store.afterPut(written::add);
+        restart();
+        write("first");
+        restore(snapshot);
+        write("second");
+        restore(snapshot);
+        write("third");
+write("fourth");
+
+ assertThat(saved(Superseded.NONE)).containsExactly("old", "third", "fourth");
+        assertThat(times().stream().map(this::saved)).containsExactly(List.of("old", "first"), List.of("old", "second"));
+        assertThat(saved(Superseded.LAST)).containsExactly("old", "second");
+        assertThat(alerts())
+                .filteredOn(alert -> alert.partition().equals("t-0"))
+                .map(DescribeBackupResponse.Alert::supersededMs)
+                .isEqualTo(times());
+        assertThat(rescue(times().get(0)).partitions()).singleElement().extracting(RescueTopicResponse.Partition::endOffset).isEqualTo(2L);
+        assertThat(written).filteredOn(key -> key.contains("/-cluster.")).isNotEmpty().doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void aRestartSupersedesNothing(String setting) {
+        begin(setting);
+        restart();
+        write("new");
+        restart();
+
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
+        assertThat(store.objects().keySet()).noneMatch(key -> key.contains("superseded"));
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void uploadsThatNoSavedManifestNamesAreRestoredToo() {
+        List<MemoryFileSystem> snapshot = begin(TIERED);
+        String folder = Backups.manifestFolder(origin);
+        Map<String, byte[]> manifests = new HashMap<>(store.objects().subMap(folder, folder + "~"));
+        write("lost");
+        brokers().forEach(SimBroker::kill);
+ store.expire(key -> key.startsWith(folder));
+        store.objects().putAll(manifests);
+        restore(snapshot);
+
+        assertThat(saved(Superseded.LAST)).containsExactly("old", "lost");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void theOriginalVolumeFindsItsObjectsAfterATrimOfTheRestoredOne(String setting) {
+        List<MemoryFileSystem> snapshot = begin(setting);
+        write("original");
+        List<MemoryFileSystem> original = snapshots();
+        restore(snapshot);
+        write("trimmed");
+        Replica leader = leader();
+        leader.loop().execute(() -> leader.retention().deleteBelow(2, Long.MAX_VALUE / 2, result -> {}));
+        write("undone");
+        assertThat(saved(Superseded.NONE)).containsExactly("undone");
+
+        restore(original);
+        write("later");
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "original", "later");
+        assertThat(saved(Superseded.LAST)).containsExactly("undone");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void aHistoryExpiresWithTheRetentionAndLeavesSharedObjects(String setting) throws Exception {
+        List<MemoryFileSystem> snapshot = begin(setting);
+        write("lost");
+        restore(snapshot);
+        long timeMs = times().get(0);
+        SupersededHistory history = SupersededHistory.read(store, origin, timeMs);
+        SupersededHistory.delete(store, origin, timeMs);
+        history.save(store, origin, timeMs - TimeUnit.DAYS.toMillis(2));
+        write("new");
+        assertThat(saved(Superseded.LAST)).containsExactly("old", "lost");
+
+        configure(Map.of("retention.ms", "3600000"));
+        cluster.runUntil(() -> times().isEmpty());
+        RestorePoint lost = history.point();
+        assertThat(store.objects()).doesNotContainKey(lost.key(lost.objects().get(1)));
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
+    }
+
+    @Test
+    void aTopicThatIsNewerThanTheSnapshotIsReportedAndTheStateKept() throws Exception {
+        List<MemoryFileSystem> snapshot = begin(COPIED);
+        cluster.createTopic("newer", 1);
+        configure("newer", Map.of(COPIED, "true"));
+        cluster.run(2_000);
+        restore(snapshot);
+
+        assertThat(alerts())
+                .anyMatch(alert -> alert.kind().equals("TOPIC_ONLY_IN_STORE")
+                        && alert.message().contains("topic restore newer"));
+        long timeMs = alerts().stream()
+                .mapToLong(DescribeBackupResponse.Alert::supersededMs)
+                .max()
+                .orElseThrow();
+        var backupId = cluster.image(1).backupId();
+        assertThat(new Backups(store, timeMs).cluster(origin.clusterId(), backupId).topics())
+                .anyMatch(topic -> topic.name().equals("newer"));
+        assertThat(new Backups(store).cluster(origin.clusterId(), backupId).topics())
+                .noneMatch(topic -> topic.name().equals("newer"));
+    }
+
+    /** Returns a snapshot with one record. */
+    private List<MemoryFileSystem> begin(String setting) {
+        Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
+        properties.put("remote.storage.backup.interval.ms", "500");
+        properties.put("remote.storage.delete.delay.ms", "0");
+        cluster = new CalmCluster(properties);
+        store = cluster.addObjectStore();
+        cluster.start(3);
+        cluster.createTopic("t", 1);
+        configure(Map.of(setting, "true"));
+        origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);
+        write("old");
+        return snapshots();
+    }
+
+    private void configure(Map<String, String> settings) {
+        configure("t", settings);
+    }
+
+    private void configure(String topic, Map<String, String> settings) {
+        assertThat(cluster.ask(
+                        TierWorkload.setting(topic, settings),
+                        IncrementalAlterConfigsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
+                .isEqualTo(ErrorCode.NONE);
+    }
+
+    private Stream<SimBroker> brokers() {
+        return Stream.of(1, 2, 3).map(cluster::broker);
+    }
+
+    private List<MemoryFileSystem> snapshots() {
+        return brokers().map(broker -> broker.disk().snapshot()).toList();
+    }
+
+    private void restart() {
+        restore(snapshots());
+    }
+
+    private void restore(List<MemoryFileSystem> snapshot) {
+        brokers().forEach(SimBroker::kill);
+        brokers().forEach(broker -> broker.disk().restore(snapshot.get(broker.id() - 1)));
+        brokers().forEach(SimBroker::start);
+        cluster.runUntil(() -> brokers().allMatch(SimBroker::isReady));
+        cluster.run(3_000);
+    }
+
+    private Replica leader() {
+        return cluster.broker(1).broker().replicas().all().stream()
+                .filter(replica -> replica.name().equals("t-0"))
+                .findAny()
+                .orElseThrow();
+    }
+
+    /** Writes a record, and leaves time for its upload and for a sweep. */
+    private void write(String key) {
+        try (RecordBatchBuilder builder = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
+            ByteBuf text = Unpooled.copiedBuffer(key, StandardCharsets.UTF_8);
+            builder.append(cluster.broker(1).process().millis(), text, null, List.of());
+            cluster.await(CompletableFuture.completedFuture(builder.build())
+                    .thenComposeAsync(leader()::append, leader().loop()));
+        }
+        cluster.run(5_000);
+    }
+
+    private RescueTopicResponse rescue(long supersededMs) {
+        var request = new RescueTopicRequest("t", origin.clusterId(), origin.topicId(), "rescued", false, (short) -1, false, -1, -1, supersededMs);
+        return cluster.await(cluster.call(1, request, 0, RescueTopicResponse.class, response -> response));
+    }
+
+    private List<Long> times() {
+        return store.inspect(objects -> SupersededHistory.times(objects, origin));
+    }
+
+    /** The keys of the records that a restore brings back, which must be whole. */
+    private List<String> saved(long supersededMs) {
+        List<String> keys = new ArrayList<>();
+        RestorePoints points = new RestorePoints(store);
+        List<String> problems = store.inspect(objects -> points.read(
+                points.find(origin, supersededMs),
+                batch -> Records.list(batch, 1 << 20).forEach(record -> keys.add(record.keyText()))));
+        assertThat(problems).isEmpty();
+        return keys;
+    }
+
+    private List<DescribeBackupResponse.Alert> alerts() {
+        var request = DescribeBackupRequest.builder().build();
+return brokers().flatMap(broker -> cluster.await(cluster.call(broker.id(), request, 0, DescribeBackupResponse.class, DescribeBackupResponse::alerts)).stream()).toList();
+    }
+}
