@@ -20,6 +20,8 @@ import io.flotilla.wire.message.DescribeBackupResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RescueTopicResponse;
+import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.UpdateFeaturesResponse;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.Records;
 import io.netty.buffer.ByteBuf;
@@ -43,7 +45,8 @@ class SupersededHistoryTest {
     private static final String TIERED = "remote.storage.enable";
     private static final String COPIED = "backup.enable";
 
-    private CalmCluster cluster;
+    private final Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
+ private CalmCluster cluster;
     private SimObjectStore store;
     private Origin origin;
 
@@ -83,6 +86,7 @@ write("fourth");
         assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
         assertThat(store.objects().keySet()).noneMatch(key -> key.contains("superseded"));
         assertThat(alerts()).isEmpty();
+ assertThat(rescue(Superseded.LAST).errorMessage()).contains("no such superseded history");
     }
 
     @Test
@@ -120,6 +124,22 @@ write("fourth");
 
     @ParameterizedTest
     @ValueSource(strings = {TIERED, COPIED})
+    void historiesWithTheSameTermsAndOffsetsStayApart(String setting) {
+        List<MemoryFileSystem> snapshot = begin(setting);
+        restart();
+        write("original");
+        List<MemoryFileSystem> original = snapshots();
+        restore(snapshot);
+        write("undone");
+        restore(original);
+        write("later");
+
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "original", "later");
+        assertThat(saved(Superseded.LAST)).containsExactly("old", "undone");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
     void aHistoryExpiresWithTheRetentionAndLeavesSharedObjects(String setting) throws Exception {
         List<MemoryFileSystem> snapshot = begin(setting);
         write("lost");
@@ -135,6 +155,24 @@ write("fourth");
         cluster.runUntil(() -> times().isEmpty());
         RestorePoint lost = history.point();
         assertThat(store.objects()).doesNotContainKey(lost.key(lost.objects().get(1)));
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void beforeFormat8TieredUploadsWaitAndACopyIsKeptAsOlderBrokersExpect(String setting) {
+        List<MemoryFileSystem> snapshot = begin(setting, 7);
+        write("lost");
+        restore(snapshot);
+        write("new");
+
+        assertThat(times()).isEmpty();
+        assertThat(saved(Superseded.LAST)).containsExactly("old", "lost");
+        assertThat(saved(Superseded.NONE)).containsExactly("old", setting.equals(TIERED) ? "lost" : "new");
+
+        upgrade(8);
+        cluster.run(10_000);
+        assertThat(saved(Superseded.LAST)).containsExactly("old", "lost");
         assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
     }
 
@@ -162,12 +200,24 @@ write("fourth");
 
     /** Returns a snapshot with one record. */
     private List<MemoryFileSystem> begin(String setting) {
-        Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
+        return begin(setting, 8);
+    }
+
+    private void upgrade(int formatVersion) {
+        var update = UpdateFeaturesRequest.Update.builder().feature("flotilla.version").maxVersionLevel((short) formatVersion).build();
+        var request = UpdateFeaturesRequest.builder().featureUpdates(List.of(update)).build();
+        assertThat(cluster.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode)).isEqualTo(ErrorCode.NONE);
+        cluster.run(500);
+    }
+
+    private List<MemoryFileSystem> begin(String setting, int formatVersion) {
         properties.put("remote.storage.backup.interval.ms", "500");
         properties.put("remote.storage.delete.delay.ms", "0");
-        cluster = new CalmCluster(properties);
+        properties.put("feature.auto.upgrade.enable", "false");
+ cluster = new CalmCluster(properties);
         store = cluster.addObjectStore();
         cluster.start(3);
+ upgrade(formatVersion);
         cluster.createTopic("t", 1);
         configure(Map.of(setting, "true"));
         origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);

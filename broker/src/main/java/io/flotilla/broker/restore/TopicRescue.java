@@ -79,11 +79,30 @@ public record TopicRescue(
     }
 
     private SavedTopic readTopic(ObjectStore objects) throws IOException {
+        requireSupersededHistory(objects);
         return new Backups(objects, request.supersededMs())
                 .topic(request.clusterId(), request.topicId())
                 .filter(saved -> saved.name().equals(request.name()) && isOffered(image, request.topicId()))
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.INVALID_REQUEST, "The object store has no topic '" + request.name() + "'"));
+    }
+
+    /** A wrong time must not pass a copy of the live topic off as its lost records. */
+    private void requireSupersededHistory(ObjectStore objects) throws IOException {
+        TopicInfo live = image.topic(request.topicId());
+        if (live == null || request.supersededMs() == Superseded.NONE) {
+            return;
+        }
+        for (int partition = 0; partition < live.partitions(); partition++) {
+            Origin source = new Origin(request.clusterId(), request.topicId(), partition);
+            if (new RestorePoints(objects).superseded(source, request.supersededMs()).isPresent()) {
+                return;
+            }
+        }
+        throw new ApiException(
+                ErrorCode.INVALID_REQUEST,
+                "The object store has no such superseded history of topic '" + request.name()
+                        + "'. `flotilla cluster health` names those that it has");
     }
 
     /** Whether a saved topic can be the source: any but one whose waiting time is over, or whose heir has taken its place. */

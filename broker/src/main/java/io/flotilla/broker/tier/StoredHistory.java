@@ -18,6 +18,10 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.log.remote.format.ObjectIndex;
 import io.flotilla.log.remote.format.ObjectReader;
+import io.flotilla.log.remote.format.Piece;
+import io.flotilla.wire.record.BatchCursor;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -121,6 +126,26 @@ record StoredHistory(
                 && (copy.lastUploadTerm() >= leader.term()
                         || leader.log().backup().hasDivergedFrom(copy.generation())
                         || kept.stream().map(RestorePoint::copy).anyMatch(copy::equals));
+    }
+
+    /** The checksum of the copy's last batch; empty if that cannot be read. */
+    OptionalLong lastCopiedChecksum(ObjectStore store) throws ObjectStoreException {
+        RestorePoint point = new RestorePoint(SavedPartition.EMPTY, copy, List.of());
+        long last = point.endOffset() - 1;
+        return point.scan(store, last, Runnable::run).next(1) instanceof Piece.Batches batches
+                ? checksumAt(Unpooled.wrappedBuffer(batches.bytes()), last)
+                : OptionalLong.empty();
+    }
+
+    /** The checksum of the batch that holds an offset, if it is among these. */
+    static OptionalLong checksumAt(ByteBuf batches, long offset) {
+        BatchCursor cursor = new BatchCursor().wrap(batches);
+        while (cursor.next() == BatchCursor.Step.BATCH) {
+            if (cursor.batch().baseOffset() <= offset && offset < cursor.batch().nextOffset()) {
+                return OptionalLong.of(cursor.batch().crc());
+            }
+        }
+        return OptionalLong.empty();
     }
 
     /** All of it, with the uploads that followed the manifest's last save. */

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -77,7 +78,7 @@ final class Takeover implements Job {
     public CompletableFuture<?> run() {
         long ownEndOffset = leader.log().manifest().endOffset();
         return copy.call(store -> read(store, ownEndOffset))
-                .thenCompose(this::takeOver)
+                .thenCompose(found -> hasForeignCopy(found.history()).thenCompose(foreign -> takeOver(found, foreign)))
                 .thenRun(() -> {
                     copy.unload();
                     done = true;
@@ -92,11 +93,31 @@ final class Takeover implements Job {
         return new Found(StoredHistory.read(store, origin, ownEndOffset), outranking);
     }
 
-    private CompletableFuture<?> takeOver(Found found) {
+    /**
+     * When a restore is undone, the two histories may have used the same terms for the same offsets, so that only their records differ.
+     * Compaction also changes records, and rules that comparison out.
+     */
+    private CompletableFuture<Boolean> hasForeignCopy(StoredHistory history) {
+        leader.requireCurrent();
+        boolean isForeign = history.hasForeignCopy(leader);
+        long last = history.copy().generation().endOffset() - 1;
+        boolean isComparable = last >= Math.max(leader.log().logStartOffset(), leader.log().localStartOffset())
+                && !leader.replica().config().compact();
+        if (isForeign || history.kept().isEmpty() || !isComparable) {
+            return completedFuture(isForeign);
+        }
+        return copy.call(history::lastCopiedChecksum)
+                .thenCompose(saved -> leader.replica().readCommitted(last, 1).thenApply(batches -> {
+                    OptionalLong own = StoredHistory.checksumAt(batches, last);
+                    batches.release();
+                    return saved.isPresent() && own.isPresent() && !saved.equals(own);
+                }));
+    }
+
+    private CompletableFuture<?> takeOver(Found found, boolean hasForeignCopy) {
         leader.requireCurrent();
         StoredHistory history = found.history();
         boolean hasForeignObjects = history.hasForeignObjects(leader);
-        boolean hasForeignCopy = history.hasForeignCopy(leader);
         lastSaved = hasForeignObjects ? Optional.empty() : history.lastSaved();
         if (!hasForeignObjects && !hasForeignCopy && found.outranking().isEmpty()) {
             return completedFuture(null);
