@@ -69,7 +69,7 @@ class BackupTest {
         backup.fill();
         // A compaction before an upload opens its files costs a retry, so the time needed depends on chance.
         for (int i = 0; i < 400 && backup.saved().endOffset() <= 55; i++) {
- backup.put("key" + i % 3, i % 2 == 0 ? null : "new");
+            backup.put("key" + i % 3, i % 2 == 0 ? null : "new");
             backup.cluster.run(500);
         }
         assertThat(backup.saved().endOffset()).isGreaterThan(55);
@@ -200,7 +200,9 @@ class BackupTest {
         int leader = backup.tier.leader();
         Generation other = new Generation(0, real.endOffset(), real.lastEpoch() + 1, real.objects(), 0, 0);
         new Generations(backup.store, backup.origin)
-                .save(new SavedGeneration(backup.tier.replica(leader).term(), 0, other), new Revision(backup.tier.replica(leader).term(), 1_000_000));
+                .save(
+                        new SavedGeneration(backup.tier.replica(leader).term(), 0, other),
+                        new Revision(backup.tier.replica(leader).term(), 1_000_000));
         backup.tier.isolate(leader);
         backup.tier.failOver(leader);
         backup.cluster.run(3_000);

@@ -179,8 +179,10 @@ class LostObjectsTest {
         elect(tier);
         tier.cluster.run(3_000);
         assertThat(tier.store.objects()).containsKey(newer.key());
-        assertThat(new RestorePoints(tier.store).find(origin, Superseded.LAST).objects()).isEqualTo(saved.objects());
-        assertThat(new Backups(tier.store).partition(origin).manifest().objects()).isEqualTo(known.objects());
+        assertThat(new RestorePoints(tier.store).find(origin, Superseded.LAST).objects())
+                .isEqualTo(saved.objects());
+        assertThat(new Backups(tier.store).partition(origin).manifest().objects())
+                .isEqualTo(known.objects());
         assertThat(status(tier).partitions().get(0).problem()).isNull();
     }
 
@@ -195,7 +197,9 @@ class LostObjectsTest {
         backup.store.objects().put(foreign.copyKey(), backup.store.objects().get(own.copyKey()));
         backup.cluster.brokers.broker(backup.tier.leader()).kill();
         new Generations(backup.store, backup.origin)
-                .save(new SavedGeneration(term, 0, Generation.EMPTY.plus(foreign, own.term(), 0, 0)), new Revision(term, 9));
+                .save(
+                        new SavedGeneration(term, 0, Generation.EMPTY.plus(foreign, own.term(), 0, 0)),
+                        new Revision(term, 9));
         backup.cluster.run(3_000);
         assertThat(status(backup.tier).partitions().get(0).problem()).isNull();
 

@@ -114,7 +114,10 @@ class RescueTest {
                         true,
                         (short) -1,
                         false,
-                        -1, -1, 0), RescueTopicResponse.class);
+                        -1,
+                        -1,
+                        0),
+                RescueTopicResponse.class);
         run(2_000);
         return response;
     }

@@ -359,7 +359,9 @@ class RestoredClusterTest {
                         .generation()
                         .endOffset()
                 == end);
-        assertThat(store.objects().keySet()).containsAll(objects).anyMatch(key -> key.contains("/superseded-histories/"));
+        assertThat(store.objects().keySet())
+                .containsAll(objects)
+                .anyMatch(key -> key.contains("/superseded-histories/"));
     }
 
     @Test

@@ -46,7 +46,7 @@ class SupersededHistoryTest {
     private static final String COPIED = "backup.enable";
 
     private final Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
- private CalmCluster cluster;
+    private CalmCluster cluster;
     private SimObjectStore store;
     private Origin origin;
 
@@ -62,17 +62,24 @@ class SupersededHistoryTest {
         write("second");
         restore(snapshot);
         write("third");
-write("fourth");
+        write("fourth");
 
- assertThat(saved(Superseded.NONE)).containsExactly("old", "third", "fourth");
-        assertThat(times().stream().map(this::saved)).containsExactly(List.of("old", "first"), List.of("old", "second"));
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "third", "fourth");
+        assertThat(times().stream().map(this::saved))
+                .containsExactly(List.of("old", "first"), List.of("old", "second"));
         assertThat(saved(Superseded.LAST)).containsExactly("old", "second");
         assertThat(alerts())
                 .filteredOn(alert -> alert.partition().equals("t-0"))
                 .map(DescribeBackupResponse.Alert::supersededMs)
                 .isEqualTo(times());
-        assertThat(rescue(times().get(0)).partitions()).singleElement().extracting(RescueTopicResponse.Partition::endOffset).isEqualTo(2L);
-        assertThat(written).filteredOn(key -> key.contains("/-cluster.")).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(rescue(times().get(0)).partitions())
+                .singleElement()
+                .extracting(RescueTopicResponse.Partition::endOffset)
+                .isEqualTo(2L);
+        assertThat(written)
+                .filteredOn(key -> key.contains("/-cluster."))
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
@@ -86,7 +93,7 @@ write("fourth");
         assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
         assertThat(store.objects().keySet()).noneMatch(key -> key.contains("superseded"));
         assertThat(alerts()).isEmpty();
- assertThat(rescue(Superseded.LAST).errorMessage()).contains("no such superseded history");
+        assertThat(rescue(Superseded.LAST).errorMessage()).contains("no such superseded history");
     }
 
     @Test
@@ -96,7 +103,7 @@ write("fourth");
         Map<String, byte[]> manifests = new HashMap<>(store.objects().subMap(folder, folder + "~"));
         write("lost");
         brokers().forEach(SimBroker::kill);
- store.expire(key -> key.startsWith(folder));
+        store.expire(key -> key.startsWith(folder));
         store.objects().putAll(manifests);
         restore(snapshot);
 
@@ -192,7 +199,9 @@ write("fourth");
                 .max()
                 .orElseThrow();
         var backupId = cluster.image(1).backupId();
-        assertThat(new Backups(store, timeMs).cluster(origin.clusterId(), backupId).topics())
+        assertThat(new Backups(store, timeMs)
+                        .cluster(origin.clusterId(), backupId)
+                        .topics())
                 .anyMatch(topic -> topic.name().equals("newer"));
         assertThat(new Backups(store).cluster(origin.clusterId(), backupId).topics())
                 .noneMatch(topic -> topic.name().equals("newer"));
@@ -204,9 +213,14 @@ write("fourth");
     }
 
     private void upgrade(int formatVersion) {
-        var update = UpdateFeaturesRequest.Update.builder().feature("flotilla.version").maxVersionLevel((short) formatVersion).build();
-        var request = UpdateFeaturesRequest.builder().featureUpdates(List.of(update)).build();
-        assertThat(cluster.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode)).isEqualTo(ErrorCode.NONE);
+        var update = UpdateFeaturesRequest.Update.builder()
+                .feature("flotilla.version")
+                .maxVersionLevel((short) formatVersion)
+                .build();
+        var request =
+                UpdateFeaturesRequest.builder().featureUpdates(List.of(update)).build();
+        assertThat(cluster.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode))
+                .isEqualTo(ErrorCode.NONE);
         cluster.run(500);
     }
 
@@ -214,10 +228,10 @@ write("fourth");
         properties.put("remote.storage.backup.interval.ms", "500");
         properties.put("remote.storage.delete.delay.ms", "0");
         properties.put("feature.auto.upgrade.enable", "false");
- cluster = new CalmCluster(properties);
+        cluster = new CalmCluster(properties);
         store = cluster.addObjectStore();
         cluster.start(3);
- upgrade(formatVersion);
+        upgrade(formatVersion);
         cluster.createTopic("t", 1);
         configure(Map.of(setting, "true"));
         origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);
@@ -276,7 +290,8 @@ write("fourth");
     }
 
     private RescueTopicResponse rescue(long supersededMs) {
-        var request = new RescueTopicRequest("t", origin.clusterId(), origin.topicId(), "rescued", false, (short) -1, false, -1, -1, supersededMs);
+        var request = new RescueTopicRequest(
+                "t", origin.clusterId(), origin.topicId(), "rescued", false, (short) -1, false, -1, -1, supersededMs);
         return cluster.await(cluster.call(1, request, 0, RescueTopicResponse.class, response -> response));
     }
 
@@ -288,15 +303,20 @@ write("fourth");
     private List<String> saved(long supersededMs) {
         List<String> keys = new ArrayList<>();
         RestorePoints points = new RestorePoints(store);
-        List<String> problems = store.inspect(objects -> points.read(
-                points.find(origin, supersededMs),
-                batch -> Records.list(batch, 1 << 20).forEach(record -> keys.add(record.keyText()))));
+        List<String> problems = store.inspect(
+                objects -> points.read(points.find(origin, supersededMs), batch -> Records.list(batch, 1 << 20)
+                        .forEach(record -> keys.add(record.keyText()))));
         assertThat(problems).isEmpty();
         return keys;
     }
 
     private List<DescribeBackupResponse.Alert> alerts() {
         var request = DescribeBackupRequest.builder().build();
-return brokers().flatMap(broker -> cluster.await(cluster.call(broker.id(), request, 0, DescribeBackupResponse.class, DescribeBackupResponse::alerts)).stream()).toList();
+        return brokers()
+                .flatMap(broker -> cluster
+                        .await(cluster.call(
+                                broker.id(), request, 0, DescribeBackupResponse.class, DescribeBackupResponse::alerts))
+                        .stream())
+                .toList();
     }
 }

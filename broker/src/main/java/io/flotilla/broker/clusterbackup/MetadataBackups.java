@@ -136,7 +136,8 @@ final class MetadataBackups {
         String folder = Backups.clusterFolder(image.clusterId(), image.backupId());
         // A call that fails may have taken effect.
         state = null;
-        return takeover.ensure(folder, PartitionId.METADATA, revision.term()).thenCompose(nothing -> context.call(store -> {
+        return takeover.ensure(folder, PartitionId.METADATA, revision.term())
+                .thenCompose(nothing -> context.call(store -> {
                     new Backups(store).saveCluster(image.clusterId(), image.backupId(), revision, now.encode(nowMs));
                     return now;
                 }))
@@ -144,7 +145,8 @@ final class MetadataBackups {
     }
 
     private CompletableFuture<Void> saveTopics(MetadataImage image, ConfigLayers layers, Revision revision) {
-        List<UUID> deleted = topics.keySet().stream().filter(id -> image.topic(id) == null).toList();
+        List<UUID> deleted =
+                topics.keySet().stream().filter(id -> image.topic(id) == null).toList();
         for (UUID id : deleted) {
             topics.remove(id);
             takeover.forget(Backups.topicFolder(image.clusterId(), id));
@@ -158,7 +160,8 @@ final class MetadataBackups {
                     || TopicProperties.REMOTE_DELETE_ON_DISABLE.value(topic.configs(), layers);
             if (concerned && !now.equals(topics.get(topic.id()))) {
                 String folder = Backups.topicFolder(image.clusterId(), topic.id());
- done = done.thenCompose(nothing -> takeover.ensure(folder, PartitionId.METADATA, revision.term())).thenCompose(nothing -> saveTopic(image.clusterId(), topic.id(), revision, now));
+                done = done.thenCompose(nothing -> takeover.ensure(folder, PartitionId.METADATA, revision.term()))
+                        .thenCompose(nothing -> saveTopic(image.clusterId(), topic.id(), revision, now));
             }
         }
         return done;

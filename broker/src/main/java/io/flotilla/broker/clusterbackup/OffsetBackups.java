@@ -61,7 +61,12 @@ final class OffsetBackups {
 
     private long imageOffset = -1;
 
-    OffsetBackups(BackupContext context, Replicas replicas, GroupOffsets groups, ControllerClient brokers, StateTakeover takeover) {
+    OffsetBackups(
+            BackupContext context,
+            Replicas replicas,
+            GroupOffsets groups,
+            ControllerClient brokers,
+            StateTakeover takeover) {
         this.context = context;
         this.replicas = replicas;
         this.groups = groups;
@@ -124,8 +129,12 @@ final class OffsetBackups {
         Saved last = saved.get(coordinator.id());
         return last != null
                 ? completedFuture(last.safe())
-                : takeover.ensure(prefix(coordinator), coordinator.id(), coordinator.revision().term())
-   .thenCompose(nothing -> context.call(store -> new SafeOffsets(OffsetFolders.read(store, prefix(coordinator)))));
+                : takeover.ensure(
+                                prefix(coordinator),
+                                coordinator.id(),
+                                coordinator.revision().term())
+                        .thenCompose(nothing ->
+                                context.call(store -> new SafeOffsets(OffsetFolders.read(store, prefix(coordinator)))));
     }
 
     private String prefix(Coordinator coordinator) {
@@ -169,8 +178,8 @@ final class OffsetBackups {
                     saved.remove(id);
                     continue;
                 }
-                Coordinator now =
-                        new Coordinator(internal, id, context.tier().revision(replica.term(), replica.highWatermark()), topics);
+                Coordinator now = new Coordinator(
+                        internal, id, context.tier().revision(replica.term(), replica.highWatermark()), topics);
                 Saved last = saved.computeIfPresent(
                         id,
                         (same, earlier) -> earlier.coordinator().revision().term()

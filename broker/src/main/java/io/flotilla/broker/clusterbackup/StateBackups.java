@@ -69,7 +69,7 @@ public final class StateBackups {
                         "save the offsets of groups to",
                         offsets::poll),
                 task(settings.pollMs(), "mark a deleted topic in", kept::poll),
- task(settings.pollMs(), "look for lost topics in", unknown::poll),
+                task(settings.pollMs(), "look for lost topics in", unknown::poll),
                 task(
                         settings.sweepIntervalMs(),
                         "delete an undeleted topic's old objects from",
@@ -97,7 +97,9 @@ public final class StateBackups {
 
     /** Call it on the metadata loop. */
     public List<BackupAlert> alerts() {
-        return Stream.of(problem().stream(), takeover.alerts().stream(), unknown.alerts().stream()).flatMap(alerts -> alerts).toList();
+        return Stream.of(problem().stream(), takeover.alerts().stream(), unknown.alerts().stream())
+                .flatMap(alerts -> alerts)
+                .toList();
     }
 
     private Optional<BackupAlert> problem() {

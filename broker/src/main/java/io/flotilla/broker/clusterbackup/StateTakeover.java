@@ -112,7 +112,8 @@ final class StateTakeover {
 
     /** One for each superseded revision of the last days; the health check merges those of one restore. */
     List<BackupAlert> alerts() {
-        times.headSet(Math.max(Superseded.NONE, context.nowMs() - REPORT_MS), true).clear();
+        times.headSet(Math.max(Superseded.NONE, context.nowMs() - REPORT_MS), true)
+                .clear();
         return times.stream()
                 .map(timeMs -> timeMs - timeMs % 1_000)
                 .distinct()
@@ -120,7 +121,8 @@ final class StateTakeover {
                         "",
                         timeMs,
                         "the object store keeps the settings, users, ACLs and group offsets from before a restore or recovery until"
-                                + " you delete them. To get them back with the records, " + Superseded.clusterCommand(timeMs)))
+                                + " you delete them. To get them back with the records, "
+                                + Superseded.clusterCommand(timeMs)))
                 .toList();
     }
 }

@@ -53,7 +53,8 @@ final class UnknownTopics {
             term = 0;
             return completedFuture(null);
         }
-        boolean isDue = term != revision.term() || (!topics.isEmpty() && context.tier().elapsedMs() >= nextReadMs);
+        boolean isDue =
+                term != revision.term() || (!topics.isEmpty() && context.tier().elapsedMs() >= nextReadMs);
         if (!isDue || !takeover.isDone(Backups.clusterFolder(image.clusterId(), image.backupId()), revision.term())) {
             return completedFuture(null);
         }
@@ -68,7 +69,8 @@ final class UnknownTopics {
         Backups backups = new Backups(store);
         Map<UUID, Topic> listed = new LinkedHashMap<>();
         backups.supersededClusters(image.clusterId(), image.backupId(), (state, timeMs) -> state.topics().stream()
-                .filter(topic -> isUnknown(image, topic.topicId()) && !topic.name().equals(TopicNames.SCHEMAS))
+                .filter(topic ->
+                        isUnknown(image, topic.topicId()) && !topic.name().equals(TopicNames.SCHEMAS))
                 .forEach(topic -> listed.put(topic.topicId(), new Topic(topic.topicId(), topic.name(), timeMs))));
         List<Topic> saved = new ArrayList<>();
         for (Topic topic : listed.values()) {
@@ -108,7 +110,9 @@ final class UnknownTopics {
     private static String describe(Topic topic, MetadataImage image) {
         String options = " --from=" + Ids.format(topic.id())
                 + (image.topic(topic.name()) == null ? "" : " --as " + topic.name() + "-restored")
-                + (topic.supersededMs() == Superseded.NONE ? "" : " --superseded-at " + Superseded.format(topic.supersededMs()));
+                + (topic.supersededMs() == Superseded.NONE
+                        ? ""
+                        : " --superseded-at " + Superseded.format(topic.supersededMs()));
         return "a restore or recovery has lost topic %s, and the object store keeps it until you delete %s."
                         .formatted(topic.name(), Origin.topicPrefix(image.clusterId(), topic.id()))
                 + " To get it back, run `flotilla topic restore " + topic.name() + options + "`";

@@ -69,7 +69,8 @@ public record TopicRescue(
     /** Stands for the source in the metadata. The source's own id would make the new topic its heir, and rule out an undeletion. */
     private UUID sourceMark() {
         String history = request.supersededMs() == Superseded.NONE ? "" : " " + request.supersededMs();
-        return UUID.nameUUIDFromBytes((request.topicId() + " " + request.withDeleted() + history).getBytes(StandardCharsets.UTF_8));
+        return UUID.nameUUIDFromBytes(
+                (request.topicId() + " " + request.withDeleted() + history).getBytes(StandardCharsets.UTF_8));
     }
 
     private CompletableFuture<List<RestorePoint>> forEach(
@@ -95,7 +96,9 @@ public record TopicRescue(
         }
         for (int partition = 0; partition < live.partitions(); partition++) {
             Origin source = new Origin(request.clusterId(), request.topicId(), partition);
-            if (new RestorePoints(objects).superseded(source, request.supersededMs()).isPresent()) {
+            if (new RestorePoints(objects)
+                    .superseded(source, request.supersededMs())
+                    .isPresent()) {
                 return;
             }
         }

@@ -76,7 +76,8 @@ record StoredHistory(
                 ownEndOffset,
                 last(tiered.manifest()).map(RemoteObject::baseOffset).orElse(0L));
         Map<ObjectName, Long> newest = new LinkedHashMap<>();
-        for (Listed object : new Folders(store).listAll(origin.prefix(), origin.prefix() + new ObjectName(from, 0, 0, 0))) {
+        for (Listed object :
+                new Folders(store).listAll(origin.prefix(), origin.prefix() + new ObjectName(from, 0, 0, 0))) {
             ObjectName.parse(object.key().substring(origin.prefix().length()))
                     .filter(name -> !keptKeys.contains(object.key()))
                     .ifPresent(name -> newest.put(name, object.size()));
@@ -109,7 +110,8 @@ record StoredHistory(
         return lastSaved().filter(theirs -> isForeign(theirs, own)).isPresent()
                 || newestObjects.keySet().stream()
                         .filter(name -> !own.names(name))
-                        .anyMatch(name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()));
+                        .anyMatch(
+                                name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()));
     }
 
     /** A manifest also loses objects when tiering is switched off, but then it is the later one, and so are their replacements. */

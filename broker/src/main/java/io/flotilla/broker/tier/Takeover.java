@@ -87,7 +87,8 @@ final class Takeover implements Job {
 
     private Found read(ObjectStore store, long ownEndOffset) throws IOException {
         List<Listed> outranking = new ArrayList<>();
-        for (String folder : List.of(Backups.manifestFolder(origin), Generations.folder(origin), UndoList.folder(origin))) {
+        for (String folder :
+                List.of(Backups.manifestFolder(origin), Generations.folder(origin), UndoList.folder(origin))) {
             outranking.addAll(Folders.fromTerm(new Folders(store).listAll(folder), leader.term()));
         }
         return new Found(StoredHistory.read(store, origin, ownEndOffset), outranking);
@@ -101,8 +102,9 @@ final class Takeover implements Job {
         leader.requireCurrent();
         boolean isForeign = history.hasForeignCopy(leader);
         long last = history.copy().generation().endOffset() - 1;
-        boolean isComparable = last >= Math.max(leader.log().logStartOffset(), leader.log().localStartOffset())
-                && !leader.replica().config().compact();
+        boolean isComparable =
+                last >= Math.max(leader.log().logStartOffset(), leader.log().localStartOffset())
+                        && !leader.replica().config().compact();
         if (isForeign || history.kept().isEmpty() || !isComparable) {
             return completedFuture(isForeign);
         }
@@ -136,7 +138,9 @@ final class Takeover implements Job {
                     }
                     if (hasForeignCopy) {
                         new Generations(store, origin)
-                                .save(new SavedGeneration(leader.term(), SavedGeneration.NEVER, Generation.EMPTY), first);
+                                .save(
+                                        new SavedGeneration(leader.term(), SavedGeneration.NEVER, Generation.EMPTY),
+                                        first);
                     }
                     return first;
                 }));
@@ -162,9 +166,10 @@ final class Takeover implements Job {
             new Generations(store, origin).saveSuperseded(old);
         }
         if (!canKeep || old.lastUploadTerm() >= leader.term()) {
-            throw new IllegalStateException("the backup is newer than the log, as after a restore, so it stays as it is. Finish the"
-                    + " upgrade: from format version " + FormatGate.SUPERSEDED_HISTORIES.since()
-                    + " on, brokers keep it and start a new backup");
+            throw new IllegalStateException(
+                    "the backup is newer than the log, as after a restore, so it stays as it is. Finish the"
+                            + " upgrade: from format version " + FormatGate.SUPERSEDED_HISTORIES.since()
+                            + " on, brokers keep it and start a new backup");
         }
         LOG.warn(
                 "{}: starting a new backup, because the old one has records that the log has lost."

@@ -20,7 +20,8 @@ public record TierServices(
         TierSettings settings,
         TierMetrics metrics,
         StoreLosses losses,
-        LogThrottle logThrottle, long startedMs) {
+        LogThrottle logThrottle,
+        long startedMs) {
     /** Whether the cluster's format version has opened a gate. Any thread. */
     public boolean allows(FormatGate gate) {
         return metadata.image().features().allows(gate);

@@ -104,7 +104,9 @@ final class BackupFormatTest {
         new Backups(store).saveCluster(CLUSTER, ID, new Revision(1, 100), clusterWith("superseded"));
         String ahead = STATE + new Revision(1, 100);
         ByteBuffer saved = store.get(ahead, 0, 1 << 20);
-        store.put(STATE + "-superseded." + new Revision(1, 100), ObjectStore.Content.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(saved))));
+        store.put(
+                STATE + "-superseded." + new Revision(1, 100),
+                ObjectStore.Content.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(saved))));
         new Backups(store).saveCluster(CLUSTER, ID, behind, clusterWith("from-file-copy"));
 
         OffsetFolders.save(store, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true));

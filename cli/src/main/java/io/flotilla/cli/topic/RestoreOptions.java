@@ -60,7 +60,8 @@ public final class RestoreOptions {
     @Option(
             names = "--superseded-at",
             paramLabel = "TIME",
-            description = "Take the records, settings and offsets that were superseded at this time, which `cluster health` names.")
+            description =
+                    "Take the records, settings and offsets that were superseded at this time, which `cluster health` names.")
     private @Nullable Instant supersededAt;
 
     @Option(names = "--without-acls", description = "Go on although topics return without their ACLs.")
@@ -108,7 +109,8 @@ public final class RestoreOptions {
         new Usage(spec)
                 .require(replicationFactor == null || replicationFactor > 0, "--replication-factor must be 1 or more");
         new Usage(spec).require(!(keepExpired && dropExpired), "Give either --keep-expired or --drop-expired.");
-        new Usage(spec).require(!beforeRecovery || supersededAt == null, "Give either --before-recovery or --superseded-at.");
+        new Usage(spec)
+                .require(!beforeRecovery || supersededAt == null, "Give either --before-recovery or --superseded-at.");
         PrintWriter err = spec.commandLine().getErr();
 
         Restore restore;
@@ -121,7 +123,8 @@ public final class RestoreOptions {
                         + FormatGate.SUPERSEDED_GENERATIONS.since());
             }
             if (supersededAt != null && !FormatGate.SUPERSEDED_HISTORIES.isOpenAt(saved.formatVersion())) {
-                throw new CommandException("--superseded-at needs a cluster at format version " + FormatGate.SUPERSEDED_HISTORIES.since());
+                throw new CommandException(
+                        "--superseded-at needs a cluster at format version " + FormatGate.SUPERSEDED_HISTORIES.since());
             }
             if (keepExpired && !saved.hasChecks()) {
                 throw new CommandException(
@@ -136,7 +139,9 @@ public final class RestoreOptions {
                             replicationFactor,
                             dryRun,
                             skipSchemas,
-                            beforeRecovery, supersededAt == null ? 0 : supersededAt.toEpochMilli(), newestOffsets,
+                            beforeRecovery,
+                            supersededAt == null ? 0 : supersededAt.toEpochMilli(),
+                            newestOffsets,
                             keepExpired,
                             accepted()),
                     (fraction, text) -> {

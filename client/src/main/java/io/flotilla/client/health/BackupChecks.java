@@ -35,12 +35,14 @@ final class BackupChecks {
 
     /** One finding for each kind that brokers report, with the first report as its example. */
     static Stream<Finding> alerts(ClusterState cluster) {
-        Stream<Finding> problems = Stream.of(Kind.TIERED_RECORDS_LOST,
+        Stream<Finding> problems = Stream.of(
+                        Kind.TIERED_RECORDS_LOST,
                         Kind.BACKUP_LOST,
                         Kind.BACKUP_FAILING,
                         Kind.BACKUP_BEHIND,
                         Kind.BACKUP_STOPPED,
-                        Kind.STORE_LOST_OBJECTS, Kind.TOPIC_ONLY_IN_STORE)
+                        Kind.STORE_LOST_OBJECTS,
+                        Kind.TOPIC_ONLY_IN_STORE)
                 .flatMap(kind -> summarize(kind, reports(cluster, kind)));
         return Stream.concat(problems, superseded(reports(cluster, Kind.HISTORY_SUPERSEDED)));
     }
@@ -54,9 +56,13 @@ final class BackupChecks {
 
     /** Each restore has its own command, so it gets one finding for its partitions and one for the cluster's state. */
     private static Stream<Finding> superseded(List<Report> reports) {
-        List<Report> byTime = reports.stream().sorted(Comparator.comparingLong(Report::supersededMs)).toList();
-        Stream<List<Report>> records = byRestore(byTime.stream().filter(Report::hasPartition).toList());
-        Stream<List<Report>> state = byRestore(byTime.stream().filter(report -> !report.hasPartition()).toList())
+        List<Report> byTime = reports.stream()
+                .sorted(Comparator.comparingLong(Report::supersededMs))
+                .toList();
+        Stream<List<Report>> records =
+                byRestore(byTime.stream().filter(Report::hasPartition).toList());
+        Stream<List<Report>> state = byRestore(
+                        byTime.stream().filter(report -> !report.hasPartition()).toList())
                 .map(restore -> restore.subList(0, 1));
         return Stream.concat(records, state).flatMap(restore -> summarize(Kind.HISTORY_SUPERSEDED, restore));
     }
@@ -68,7 +74,8 @@ final class BackupChecks {
         for (Report report : byTime) {
             if (restore.isEmpty()
                     || report.supersededMs() - restore.get(0).supersededMs() > MAX_RESTORE_MS
-                    || (report.hasPartition() && partitions.contains(report.alert().partition()))) {
+                    || (report.hasPartition()
+                            && partitions.contains(report.alert().partition()))) {
                 restore = new ArrayList<>();
                 restores.add(restore);
                 partitions.clear();
@@ -77,12 +84,16 @@ final class BackupChecks {
             partitions.add(report.alert().partition());
         }
         // The registry's topic has another command, so it makes a poor example.
-        restores.forEach(each -> each.sort(Comparator.comparing(report -> report.alert().partition().startsWith("_"))));
+        restores.forEach(each -> each.sort(
+                Comparator.comparing(report -> report.alert().partition().startsWith("_"))));
         return restores.stream();
     }
 
     private static Stream<Finding> summarize(Kind kind, List<Report> reports) {
-        List<String> partitions = reports.stream().filter(Report::hasPartition).map(report -> report.alert().partition()).toList();
+        List<String> partitions = reports.stream()
+                .filter(Report::hasPartition)
+                .map(report -> report.alert().partition())
+                .toList();
         String more = reports.size() > 1 ? " (and " + Amounts.count(reports.size() - 1, "similar report") + ")" : "";
         return reports.stream().limit(1).map(first -> new Finding(kind, first.text() + more, partitions));
     }

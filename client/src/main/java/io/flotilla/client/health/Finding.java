@@ -122,7 +122,8 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         STRAY_LOGS(Severity.INFO, ""),
         STORE_LOST_OBJECTS(Severity.INFO, "Brokers save again what they still have. " + Kind.CHECK_BUCKET),
         HISTORY_SUPERSEDED(Severity.INFO, "Uploads continue. See docs/operate/backups.md."),
-        TOPIC_ONLY_IN_STORE(Severity.INFO, "A restored tiered topic still reads those objects. See docs/operate/backups.md."),
+        TOPIC_ONLY_IN_STORE(
+                Severity.INFO, "A restored tiered topic still reads those objects. See docs/operate/backups.md."),
         MIRROR_PAUSED(Severity.INFO, "Continue with `flotilla mirror resume NAME`."),
         DEPENDS_ON_ONE_BROKER(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),
         DEPENDS_ON_ONE_RACK(Severity.INFO, "`flotilla cluster replicate` shows the remedy."),

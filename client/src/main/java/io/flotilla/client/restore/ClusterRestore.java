@@ -149,8 +149,8 @@ public final class ClusterRestore {
     }
 
     private RestoreClusterResponse ask(boolean beforeTopics, boolean afterTopics) {
-        RestoreClusterRequest request =
-                new RestoreClusterRequest(source.clusterId(), source.backupId(), beforeTopics, afterTopics, restore.options.supersededMs());
+        RestoreClusterRequest request = new RestoreClusterRequest(
+                source.clusterId(), source.backupId(), beforeTopics, afterTopics, restore.options.supersededMs());
         return client.retrying(() -> {
             RestoreClusterResponse response = client.call(request);
             client.check(

@@ -34,7 +34,8 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
         } else if (supersededMs() != 0 && withDeleted) {
             throw ClientException.fatal("--with-deleted cannot be combined with --before-recovery or --superseded-at");
         } else if (supersededMs() != 0 && !FormatGate.SUPERSEDED_HISTORIES.isOpenAt(restore.saved.formatVersion())) {
-            throw ClientException.fatal("--as with --before-recovery needs a cluster at format version " + FormatGate.SUPERSEDED_HISTORIES.since());
+            throw ClientException.fatal("--as with --before-recovery needs a cluster at format version "
+                    + FormatGate.SUPERSEDED_HISTORIES.since());
         }
         List<Topic> found = SavedTopics.preferring(
                 SavedTopics.read(restore.client, name, true).topics().stream()
@@ -103,7 +104,8 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                 Objects.requireNonNullElse(restore.options.replicationFactor(), (short) -1),
                 dryRun,
                 retentionMs,
-                retentionBytes, supersededMs());
+                retentionBytes,
+                supersededMs());
         RescueTopicResponse rescued = client.retrying(() -> {
             RescueTopicResponse response = client.call(request);
             String message = response.errorMessage();

@@ -62,7 +62,8 @@ public final class Restore {
             @Nullable Short replicationFactor,
             boolean dryRun,
             boolean skipSchemas,
-            boolean beforeRecovery, long supersededMs,
+            boolean beforeRecovery,
+            long supersededMs,
             boolean newestOffsets,
             boolean keepExpired,
             Set<RestoreRisk> accepted) {}
@@ -148,7 +149,8 @@ public final class Restore {
                     source.backupId(),
                     topic.map(Topic::topicId).orElse(ZERO_UUID),
                     dryRun,
-                    options.beforeRecovery(), options.supersededMs());
+                    options.beforeRecovery(),
+                    options.supersededMs());
             RestoreSchemasResponse response = client.retrying(() -> askRegistry(request));
             if (!response.served() && topic.isPresent()) {
                 awaitLeaders(List.of(restore(topic.get())));
@@ -227,7 +229,8 @@ public final class Restore {
                 options.beforeRecovery(),
                 // A cluster that deleted the topic still has its groups' output.
                 options.newestOffsets() || topic.own(),
-                keptForever.contains(topic), options.supersededMs());
+                keptForever.contains(topic),
+                options.supersededMs());
         RestoreTopicResponse restored = client.retrying(() -> {
             RestoreTopicResponse response = client.call(request);
             boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();

@@ -58,7 +58,9 @@ public record Manifest(
 
     /** Whether it lists the object of this name. */
     public boolean names(ObjectName name) {
-        return find(name.baseOffset()).filter(object -> object.name().equals(name)).isPresent();
+        return find(name.baseOffset())
+                .filter(object -> object.name().equals(name))
+                .isPresent();
     }
 
     /** The leader epoch of the record at an offset below {@link #endOffset}, or -1 if no object holds it any more. */

@@ -132,6 +132,9 @@ public final class TierOracle {
 
     /** What is not as it should be in a cluster at rest, in words, or null. */
     public @Nullable String unfinished(List<SimBroker> brokers) {
+        if (store.objects().keySet().stream().anyMatch(key -> key.contains("superseded"))) {
+            return "a leader has taken its own history for another one, and superseded it";
+        }
         SortedSet<String> orphans = new TreeSet<>(store.objects().keySet());
         orphans.removeIf(key -> !key.endsWith(".records"));
         for (SimBroker machine : brokers) {

@@ -80,7 +80,8 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
             }
             Origin origin = new Origin(request.clusterId(), topicId, 0);
             RestorePoints points = new RestorePoints(objects);
-            RestorePoint point = points.find(origin, Superseded.requested(request.supersededMs(), request.beforeRecovery()));
+            RestorePoint point =
+                    points.find(origin, Superseded.requested(request.supersededMs(), request.beforeRecovery()));
             return points.read(point, batch -> {
                 if (!batch.isControl()) {
                     Records.forEach(batch, MAX_DECOMPRESSED_BYTES, merge::add);

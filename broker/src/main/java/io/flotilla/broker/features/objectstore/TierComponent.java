@@ -104,7 +104,8 @@ public final class TierComponent implements Component {
                 TierSettings.of(parts.config()),
                 metrics,
                 new StoreLosses(),
-                new LogThrottle(environment.clock()), environment.clock().millis());
+                new LogThrottle(environment.clock()),
+                environment.clock().millis());
     }
 
     private void warnOfTieredTopic(MetadataImage image) {

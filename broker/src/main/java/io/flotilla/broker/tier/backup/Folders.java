@@ -58,7 +58,9 @@ public final class Folders {
     /** The revisions of a term and of later ones. */
     public static List<Listed> fromTerm(List<Listed> revisions, int term) {
         return revisions.stream()
-                .filter(object -> Revision.ofKey(object.key()).filter(found -> found.term() >= term).isPresent())
+                .filter(object -> Revision.ofKey(object.key())
+                        .filter(found -> found.term() >= term)
+                        .isPresent())
                 .toList();
     }
 
@@ -96,7 +98,8 @@ public final class Folders {
         List<Listed> revisions = listAll(folder);
         List<String> earlier = revisions.stream()
                 .map(Listed::key)
-                .filter(key -> key.compareTo(limit) < 0 && !key.contains(Superseded.PREFIX)).limit(ObjectStore.MAX_KEYS)
+                .filter(key -> key.compareTo(limit) < 0 && !key.contains(Superseded.PREFIX))
+                .limit(ObjectStore.MAX_KEYS)
                 .toList();
         if (!earlier.isEmpty()) {
             store.delete(earlier);
@@ -132,7 +135,9 @@ public final class Folders {
     /** Prefers the revision that was {@link Superseded} at a time. */
     <T> Optional<T> newest(String folder, long supersededMs, Function<ByteBuf, T> reader) throws IOException {
         List<Listed> revisions = listAll(folder);
-        return revisions.isEmpty() ? Optional.empty() : Optional.of(read(Superseded.choose(revisions, supersededMs), reader));
+        return revisions.isEmpty()
+                ? Optional.empty()
+                : Optional.of(read(Superseded.choose(revisions, supersededMs), reader));
     }
 
     <T> T read(Listed object, Function<ByteBuf, T> reader) throws ObjectStoreException, CorruptObjectException {

@@ -127,11 +127,14 @@ public final class RestorePoints {
                 ? times.stream().max(Long::compare)
                 : Superseded.nearest(times, Long::longValue, atMs);
         if (time.isPresent()) {
-            return Optional.of(adopt(SupersededHistory.read(store, source, time.get()).point()));
+            return Optional.of(
+                    adopt(SupersededHistory.read(store, source, time.get()).point()));
         }
         Optional<SavedGeneration> old =
                 atMs == Superseded.LAST ? new Generations(store, source).superseded() : Optional.empty();
-        return old.isEmpty() ? Optional.empty() : Optional.of(adopt(new RestorePoint(SavedPartition.EMPTY, old.get(), List.of())));
+        return old.isEmpty()
+                ? Optional.empty()
+                : Optional.of(adopt(new RestorePoint(SavedPartition.EMPTY, old.get(), List.of())));
     }
 
     /** Turns what was saved into the state in which a restored partition begins, without the objects that are missing. */
