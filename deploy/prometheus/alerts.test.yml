@@ -190,3 +190,15 @@ tests:
         eval_time: 2h
         exp_samples:
           - {value: 1, labels: '{alertname="FlotillaGroupNeverSettles",group="looping"}'}
+
+  - name: consumers that commit rarely or run every ten minutes do not lag, but a stuck one does
+    interval: 1m
+    input_series:
+      - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="periodic",topic="t"}', values: 30+60x10 30+60x10 30+60x10 30+60x10}
+      - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="file-per-quarter",topic="t"}', values: 0+60x15 0+60x15 0+60x11}
+      - {series: 'flotilla_group_lag_seconds{job="flotilla",instance="b1",group="stuck",topic="t"}', values: 0+60x43}
+    promql_expr_test:
+      - expr: count by (alertname, group) (max_over_time(ALERTS{alertstate="firing"}[43m]))
+        eval_time: 43m
+        exp_samples:
+          - {value: 1, labels: '{alertname="FlotillaConsumerLag",group="stuck"}'}

@@ -136,7 +136,7 @@ groups:
           description: "flotilla group explain names the cause. Delete the group if it is abandoned."
 
       - alert: FlotillaGroupNeverSettles
-        # A rolling deployment replaces old members, which this counter ignores. A second one soon after ends within the 30 minutes.
+        # This counter ignores periodic jobs, and the old members that a deployment replaces. A second deployment soon after ends within the 30 minutes.
         expr: sum by (job, group) (increase(flotilla_group_repeated_rebalances_total[15m])) > 0
         for: 30m
         labels: {severity: warning}

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;
+import io.flotilla.wire.message.CreatePartitionsRequest;
+import io.flotilla.wire.message.CreatePartitionsResponse;
 import io.flotilla.wire.message.DeleteRecordsRequest;
 import io.flotilla.wire.message.DeleteRecordsResponse;
 import io.flotilla.wire.message.DescribeLagRequest;
@@ -68,9 +70,13 @@ class LagTest {
     }
 
     private void join() {
+        join("m");
+    }
+
+    private void join(String member) {
         var join = ConsumerGroupHeartbeatRequest.builder()
                 .groupId("g")
-                .memberId("m")
+                .memberId(member)
                 .rebalanceTimeoutMs(10_000)
                 .topicPartitions(List.of())
                 .subscribedTopicNames(List.of("t"))
@@ -131,18 +137,40 @@ class LagTest {
     }
 
     @Test
-    void withoutACommitOnlyRecordsSinceTheAssignmentCount() throws IOException {
+    void aGroupThatNeverCommitsHasNoSeriesAndCommandsCountSinceItsAssignment() throws IOException {
         produceTwo();
         join();
-        assertLag(UNKNOWN);
+        assertThat(describe().get(0).records()).isEqualTo(UNKNOWN);
         produceTwo();
-        assertLag(2);
+        assertThat(describe().get(0).records()).isEqualTo(2);
+        assertThat(MetricsTest.scrape(cluster, 2)).doesNotContainKeys(RECORDS, SECONDS);
     }
 
     @Test
-    void anEmptyPartitionWithoutACommitHasNoLag() throws IOException {
+    void anEmptyPartitionWithoutACommitHasNoLag() {
         join();
-        assertLag(0);
+        assertThat(describe().get(0).records()).isZero();
+    }
+
+    @Test
+    void aPartitionWithoutACommitCountsOnlyNewRecordsAndKeepsThemThroughARebalance() throws IOException {
+        var second = CreatePartitionsRequest.Topic.builder()
+                .name("t")
+                .count(2)
+                .assignments(List.of(new CreatePartitionsRequest.Assignment(List.of(4))))
+                .build();
+        producer.ask(1, new CreatePartitionsRequest(List.of(second), 5_000, false), 2, CreatePartitionsResponse.class);
+        produceTwo();
+        MetricsTest.commit(producer, "g", 1, 0);
+        join();
+        assertThat(MetricsTest.scrape(cluster, 2)).containsEntry(RECORDS, 0L);
+
+        produceTwo();
+        join("second");
+        assertThat(MetricsTest.scrape(cluster, 2)).containsEntry(RECORDS, 2L);
+        assertThat(describe())
+                .extracting(DescribeLagResponse.Partition::records)
+                .containsExactly(2L, 0L);
     }
 
     @Test

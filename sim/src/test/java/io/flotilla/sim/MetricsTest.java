@@ -96,11 +96,16 @@ class MetricsTest {
     }
 
     static void commit(ScriptedProducer producer, String group, long offset) {
+        commit(producer, group, 0, offset);
+    }
+
+    static void commit(ScriptedProducer producer, String group, int partition, long offset) {
         OffsetCommitRequest request = OffsetCommitRequest.builder()
                 .groupId(group)
                 .topics(List.of(OffsetCommitRequest.Topic.builder()
                         .name("t")
                         .partitions(List.of(OffsetCommitRequest.Partition.builder()
+                                .partitionIndex(partition)
                                 .committedOffset(offset)
                                 .build()))
                         .build()))

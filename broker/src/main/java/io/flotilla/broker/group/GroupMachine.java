@@ -263,12 +263,12 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     /**
-     * The topics of which a group reads every partition, and since when, in milliseconds since the epoch: its last assignment, or once its
-     * members have left, its oldest commit in the topic. {@link Long#MAX_VALUE} stands for an unknown time.
+     * The topics of which a group reads every partition, and since when, in milliseconds since the epoch: its first known commit in the
+     * topic, or an earlier assignment. {@link Long#MAX_VALUE} stands for an unknown time.
      */
     public Map<String, Long> subscribedSince(String groupId) {
         Group group = Objects.requireNonNullElseGet(groups.get(groupId), () -> new Group(groupId));
-        return Subscribed.since(group, ids.typeOf(groupId), offsets.fetchAll(groupId, false));
+        return Subscribed.since(group, ids.typeOf(groupId));
     }
 
     /** Deletes offsets of partitions that no member reads. */
@@ -306,6 +306,11 @@ public final class GroupMachine implements CoordinatorMachine {
             type.groupIds().forEach(id -> all.add(new ListedGroup(id, type.name(), type.name(), type.state(id))));
         }
         return Outcome.read(all);
+    }
+
+    /** Returns when a group was last used. */
+    public GroupActivity activity(String groupId) {
+        return offsets.activity(groupId);
     }
 
     /** Returns when each group was last used. */

@@ -17,7 +17,7 @@ final class RebalanceSeries implements SeriesSource {
             Family.counter("flotilla_group_rebalances", "Rebalances of a group", "group", "type");
     private static final Family REPEATED = Family.counter(
             "flotilla_group_repeated_rebalances",
-            "Times that a member left within 30 minutes of joining, or changed its subscription",
+            "Times that a member left within 30 minutes of joining and was replaced, or changed its subscription",
             "group",
             "type");
 

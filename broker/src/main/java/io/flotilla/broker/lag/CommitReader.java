@@ -6,7 +6,6 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupActivity;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
-import io.flotilla.broker.group.ListedGroup;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -15,38 +14,34 @@ import io.flotilla.broker.sharestate.ShareOffsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the progress of the groups that this broker coordinates. Thread-safe. */
 public final class CommitReader {
-    /** Bounds the heap that one measurement takes for groups without members. */
-    private static final int MAX_IDLE_OFFSETS = 250_000;
+    /** Bounds the heap and the tasks of a reading, however many groups there are. */
+    private static final int GROUPS_PER_SLICE = 50;
 
     /** Shorter than a {@link ReaderSurvey} waits, so that one unavailable share group does not hide this broker's other groups. */
     private static final long SHARE_STATE_TIMEOUT_MS = 2_000;
 
-    /**
-     * The progress of the groups that were chosen.
-     *
-     * @param commits those of the most recently used groups first
-     * @param inUse the groups that have members
-     * @param omitted how many offsets the other groups have
-     */
-    record Reading(List<Commit> commits, Set<String> inUse, int omitted) {}
+    /** A group without members that committed in fewer partitions was a brief visitor, and must not cost a search in all others. */
+    private static final int MAX_PARTITIONS_PER_IDLE_COMMIT = 16;
 
-    /** What one coordinator knows. The offsets of share groups are with the share coordinators. */
-    private record Coordinated(List<Commit> commits, List<String> shareGroups) {}
+    /** Which partitions of a group a reading covers. */
+    enum Scope {
+        /** Those with a commit. */
+        COMMITS,
+        /** All partitions of the subscribed topics that have a commit. A group that never commits keeps its progress elsewhere. */
+        COMMITTED_TOPICS,
+        /** All partitions of the subscribed topics. */
+        SUBSCRIBED_TOPICS
+    }
 
     private final GroupCoordinators groups;
     private final ShareOffsets shareOffsets;
@@ -60,130 +55,75 @@ public final class CommitReader {
         this.loop = loop;
     }
 
-    /** Completes on any thread. Fails while a group coordinator loads; leaves out share groups whose state is unavailable. */
-    CompletableFuture<Reading> read() {
-        return groups.readAll(GroupMachine::activity)
-                .thenCompose(all -> readRecent(all.stream()
-                        .flatMap(List::stream)
-                        .sorted(Comparator.comparingLong(GroupActivity::lastUsedMs)
-                                .reversed()
-                                .thenComparing(GroupActivity::groupId))
-                        .toList()));
+    /** Lists the groups, the most recently used first. Completes on any thread. Fails while a group coordinator loads. */
+    CompletableFuture<List<GroupActivity>> list() {
+        return groups.readAll(GroupMachine::activity).thenApply(all -> all.stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingLong(GroupActivity::lastUsedMs)
+                        .reversed()
+                        .thenComparing(GroupActivity::groupId))
+                .toList());
     }
 
-    /** Like {@link #read}, for the groups and partitions that pass a test. */
-    CompletableFuture<List<Commit>> readMatching(Predicate<GroupActivity> wanted, Predicate<PartitionId> partitions) {
-        return groups.readAll(GroupMachine::activity)
-                .thenCompose(all -> readGroups(
-                        all.stream()
-                                .flatMap(List::stream)
-                                .filter(wanted)
-                                .map(GroupActivity::groupId)
-                                .collect(Collectors.toSet()),
-                        partitions));
+    /**
+     * Reads groups in order, a slice at a time. Runs {@code step} on the loop for each slice, and waits for its result. Fails unless this
+     * broker coordinates all of the groups; leaves out share groups whose state is unavailable.
+     */
+    CompletableFuture<Void> read(List<String> ids, Scope scope, Function<List<Commit>, CompletableFuture<Void>> step) {
+        return Futures.inChunks(ids, GROUPS_PER_SLICE, slice -> Futures.gather(slice, id -> readGroup(id, scope))
+                .thenComposeAsync(
+                        all -> step.apply(all.stream().flatMap(List::stream).toList()), loop));
     }
 
-    private CompletableFuture<Reading> readRecent(List<GroupActivity> recentFirst) {
-        Map<String, Integer> ranks = new HashMap<>();
-        Set<String> inUse = new HashSet<>();
-        long idleOffsets = 0;
-        for (GroupActivity group : recentFirst) {
-            if (group.isInUse()) {
-                inUse.add(group.groupId());
-            } else if (idleOffsets < MAX_IDLE_OFFSETS) {
-                idleOffsets += group.offsets();
-            } else {
-                break;
-            }
-            ranks.put(group.groupId(), ranks.size());
+    private CompletableFuture<List<Commit>> readGroup(String id, Scope scope) {
+        return groups.<Optional<List<Commit>>>read(
+                        id,
+                        machine -> Outcome.read(
+                                machine.commitsOffsets(id)
+                                        ? Optional.of(commits(machine, id, scope))
+                                        : Optional.empty()))
+                .thenCompose(commits -> commits.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> Futures.orElse(readShareGroup(id), List.of(), loop, SHARE_STATE_TIMEOUT_MS)));
+    }
+
+    private List<Commit> commits(GroupMachine machine, String group, Scope scope) {
+        var offsets = machine.fetchAll(group, false).response();
+        Map<String, Long> subscribed = scope == Scope.COMMITS ? Map.of() : machine.subscribedSince(group);
+        if (scope == Scope.SUBSCRIBED_TOPICS) {
+            subscribed.keySet().forEach(topic -> offsets.putIfAbsent(topic, Collections.emptySortedMap()));
         }
-        int omitted = recentFirst.stream()
-                .skip(ranks.size())
-                .mapToInt(GroupActivity::offsets)
-                .sum();
-        Comparator<Commit> byRank = Comparator.comparingInt(commit -> ranks.getOrDefault(commit.group(), 0));
-        return readGroups(ranks.keySet(), partition -> true)
-                .thenApply(
-                        commits -> new Reading(commits.stream().sorted(byRank).toList(), inUse, omitted));
-    }
-
-    /** Reads these groups. Fails unless this broker coordinates all of them. */
-    CompletableFuture<List<Commit>> readEach(List<String> ids) {
-        Predicate<PartitionId> all = partition -> true;
-        return Futures.gatherInSlices(
-                        loop, ids, id -> groups.read(id, machine -> readMachine(machine, List.of(id), all)))
-                .thenCompose(coordinated -> addShareGroups(coordinated, all));
-    }
-
-    private CompletableFuture<List<Commit>> readGroups(Set<String> chosen, Predicate<PartitionId> partitions) {
-        return groups.readAll(machine -> readMachine(
-                        machine,
-                        machine.list().response().stream()
-                                .map(ListedGroup::groupId)
-                                .filter(chosen::contains)
-                                .toList(),
-                        partitions))
-                .thenCompose(all -> addShareGroups(all, partitions));
-    }
-
-    private CompletableFuture<List<Commit>> addShareGroups(List<Coordinated> all, Predicate<PartitionId> partitions) {
-        List<String> shareGroups =
-                all.stream().flatMap(one -> one.shareGroups().stream()).toList();
-        return Futures.gather(
-                        shareGroups,
-                        group -> Futures.orElse(readShareGroup(group), List.of(), loop, SHARE_STATE_TIMEOUT_MS))
-                .thenApply(shared -> Stream.concat(all.stream().map(Coordinated::commits), shared.stream())
-                        .flatMap(List::stream)
-                        .filter(commit -> partitions.test(commit.position().partition()))
-                        .toList());
-    }
-
-    private Outcome<Coordinated> readMachine(
-            GroupMachine machine, List<String> ids, Predicate<PartitionId> partitions) {
+        boolean inUse = machine.activity(group).isInUse();
         List<Commit> commits = new ArrayList<>();
-        List<String> shareGroups = new ArrayList<>();
-        for (String id : ids) {
-            if (!machine.commitsOffsets(id)) {
-                shareGroups.add(id);
-                continue;
+        offsets.forEach((name, ofTopic) -> {
+            TopicInfo topic = metadata.image().topic(name);
+            if (topic != null) {
+                boolean readsAll = inUse || topic.partitions() <= MAX_PARTITIONS_PER_IDLE_COMMIT * ofTopic.size();
+                add(group, topic, ofTopic, readsAll ? subscribed.get(name) : null, commits);
             }
-            var offsets = machine.fetchAll(id, false).response();
-            Map<String, Long> subscribed = machine.subscribedSince(id);
-            Set<String> topics = new TreeSet<>(offsets.keySet());
-            topics.addAll(subscribed.keySet());
-            for (String topic : topics) {
-                Map<Integer, CommittedOffset> ofTopic = offsets.getOrDefault(topic, Collections.emptySortedMap());
-                add(id, topic, ofTopic, subscribed.get(topic), partitions, commits);
-            }
-        }
-        return Outcome.read(new Coordinated(commits, shareGroups));
+        });
+        return commits;
     }
 
     /** @param sinceMs since when the group has read all of the topic; null if it reads only where it commits */
-    private void add(
+    private static void add(
             String group,
-            String topicName,
+            TopicInfo topic,
             Map<Integer, CommittedOffset> offsets,
             @Nullable Long sinceMs,
-            Predicate<PartitionId> partitions,
             List<Commit> commits) {
-        TopicInfo topic = metadata.image().topic(topicName);
-        if (topic == null) {
-            return;
-        }
         Iterable<Integer> numbers = sinceMs == null
                 ? offsets.keySet()
                 : IntStream.range(0, topic.partitions()).boxed().toList();
         for (int partition : numbers) {
-            PartitionId id = new PartitionId(topic.id(), partition);
-            if (!topic.hasPartition(partition) || !partitions.test(id)) {
+            if (!topic.hasPartition(partition)) {
                 continue;
             }
+            PartitionId id = new PartitionId(topic.id(), partition);
             CommittedOffset committed = offsets.get(partition);
             if (committed != null && committed.offset() >= 0 && committed.isFor(topic.id())) {
-                commits.add(new Commit(group, topicName, new Position(id, committed.offset()), 0));
+                commits.add(new Commit(group, topic.name(), new Position(id, committed.offset()), 0));
             } else if (sinceMs != null) {
-                commits.add(new Commit(group, topicName, Position.uncommitted(id, sinceMs), 0));
+                commits.add(new Commit(group, topic.name(), Position.uncommitted(id, sinceMs), 0));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.flotilla.broker.lag;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.lag.CommitReader.Scope;
 import io.flotilla.broker.lag.LagReport.PartitionLag;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** DescribeLag (32180), for Flotilla's commands: the lag of groups that this broker coordinates, measured as for the metrics. */
 public final class DescribeLagHandler implements Handler<DescribeLagRequest, DescribeLagResponse> {
@@ -41,21 +43,21 @@ public final class DescribeLagHandler implements Handler<DescribeLagRequest, Des
 
     @Override
     public CompletableFuture<DescribeLagResponse> handle(RequestContext context, DescribeLagRequest request) {
-        return reader.readEach(request.groupIds().stream().distinct().toList())
-                .thenApply(commits -> commits.stream()
-                        .filter(commit ->
-                                request.topic().isEmpty() || request.topic().equals(commit.topic()))
-                        .filter(commit ->
-                                context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, commit.topic()))
-                        .toList())
-                .thenCompose(commits -> probe.measureOnce(
-                                commits.stream().map(Commit::position).toList())
-                        .thenApply(lags -> response(commits, lags)))
+        Predicate<Commit> wanted =
+                commit -> (request.topic().isEmpty() || request.topic().equals(commit.topic()))
+                        && context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, commit.topic());
+        LagProbe.Round round = probe.forCommand();
+        List<Partition> partitions = new ArrayList<>();
+        return reader.read(request.groupIds().stream().distinct().toList(), Scope.SUBSCRIBED_TOPICS, slice -> {
+                    List<Commit> commits = slice.stream().filter(wanted).toList();
+                    return round.measure(commits).thenAccept(lags -> add(commits, lags, partitions));
+                })
+                .thenApply(done ->
+                        DescribeLagResponse.builder().partitions(partitions).build())
                 .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
     }
 
-    private DescribeLagResponse response(List<Commit> commits, Map<Position, Lag> lags) {
-        List<Partition> partitions = new ArrayList<>();
+    private void add(List<Commit> commits, Map<Position, Lag> lags, List<Partition> partitions) {
         for (Commit commit : commits) {
             Lag lag = lags.get(commit.position());
             // A leader of an older release does not tell its log's extent.
@@ -63,7 +65,6 @@ public final class DescribeLagHandler implements Handler<DescribeLagRequest, Des
                 partitions.add(describe(commit, lag));
             }
         }
-        return DescribeLagResponse.builder().partitions(partitions).build();
     }
 
     private Partition describe(Commit commit, Lag lag) {

@@ -42,9 +42,7 @@ public final class DescribeQueueHandler implements Handler<DescribeQueueRequest,
                         .filter(commit ->
                                 context.permissions().has(Operation.DESCRIBE, ResourceType.TOPIC, commit.topic()))
                         .toList())
-                .thenCompose(commits -> probe.measureOnce(
-                                commits.stream().map(Commit::position).toList())
-                        .thenApply(lags -> response(commits, lags)))
+                .thenCompose(commits -> probe.forCommand().measure(commits).thenApply(lags -> response(commits, lags)))
                 .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
     }
 

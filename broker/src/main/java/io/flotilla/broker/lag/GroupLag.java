@@ -2,6 +2,8 @@ package io.flotilla.broker.lag;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.group.GroupActivity;
+import io.flotilla.broker.lag.CommitReader.Scope;
 import io.flotilla.broker.lag.LagReport.PartitionLag;
 import io.flotilla.broker.lag.LagReport.TopicLag;
 import io.flotilla.broker.metrics.Family;
@@ -9,11 +11,10 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.metrics.Samples;
 import io.flotilla.broker.metrics.Samples.Priority;
 import io.flotilla.broker.metrics.SeriesSource;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,9 +24,6 @@ public final class GroupLag implements SeriesSource {
 
     /** However often anybody scrapes, measurements start at least this far apart. */
     private static final long MIN_INTERVAL_NANOS = 1_000_000_000L;
-
-    /** Bounds the work of one measurement. The lag at further positions is unknown. */
-    private static final int MAX_POSITIONS = 100_000;
 
     /** A lag has two series, so groups without members get a tenth of a scrape ahead of the topics. */
     private static final int SERIES_PER_RECENT_LAG = 20;
@@ -47,16 +45,20 @@ public final class GroupLag implements SeriesSource {
     private final LagProbe probe;
     private final EventLoop loop;
     private final Clock clock;
-    private final boolean perPartition;
+    private final int maxPartitions;
 
     private volatile LagReport report = LagReport.NONE;
     private CompletableFuture<Void> measurement = CompletableFuture.completedFuture(null);
     private long startedNanos;
 
-    /** Starts nothing; {@code loop} must be the probe's. */
+    /**
+     * Starts nothing; {@code loop} must be the probe's.
+     *
+     * @param maxPartitions how many series of single partitions a scrape may have; 0 turns them off
+     */
     public GroupLag(
-            CommitReader reader, LagProbe probe, EventLoop loop, Clock clock, Metrics metrics, boolean perPartition) {
-        this.perPartition = perPartition;
+            CommitReader reader, LagProbe probe, EventLoop loop, Clock clock, Metrics metrics, int maxPartitions) {
+        this.maxPartitions = maxPartitions;
         this.reader = reader;
         this.probe = probe;
         this.loop = loop;
@@ -82,7 +84,7 @@ public final class GroupLag implements SeriesSource {
         long now = clock.nanoTime();
         if (measurement.isDone() && now - startedNanos >= MIN_INTERVAL_NANOS) {
             startedNanos = now;
-            measurement = reader.read().thenComposeAsync(this::measure, loop).exceptionally(failure -> {
+            measurement = reader.list().thenComposeAsync(this::measure, loop).exceptionally(failure -> {
                 LOG.debug("Failed to measure consumer lag; the previous values stay", failure);
                 return null;
             });
@@ -90,14 +92,21 @@ public final class GroupLag implements SeriesSource {
         return measurement;
     }
 
-    private CompletableFuture<Void> measure(CommitReader.Reading reading) {
-        Set<Position> positions = new LinkedHashSet<>();
-        reading.commits().stream()
-                .map(Commit::position)
-                .distinct()
-                .limit(MAX_POSITIONS)
-                .forEach(positions::add);
-        return probe.measure(positions).thenAccept(lags -> report = LagReport.of(reading, lags, clock.millis()));
+    private CompletableFuture<Void> measure(List<GroupActivity> groups) {
+        Set<String> inUse = groups.stream()
+                .filter(GroupActivity::isInUse)
+                .map(GroupActivity::groupId)
+                .collect(Collectors.toSet());
+        LagReport.Builder sums = new LagReport.Builder(inUse, maxPartitions);
+        LagProbe.Round round = probe.forScrape();
+        return reader.read(
+                        groups.stream().map(GroupActivity::groupId).toList(),
+                        Scope.COMMITTED_TOPICS,
+                        commits -> round.measure(commits).thenAccept(lags -> sums.add(commits, lags, clock.millis())))
+                .thenRun(() -> {
+                    round.finish();
+                    report = sums.build(clock.millis());
+                });
     }
 
     @Override
@@ -106,34 +115,23 @@ public final class GroupLag implements SeriesSource {
         int recent = samples.limit() / SERIES_PER_RECENT_LAG;
         for (TopicLag lag : report.topics()) {
             Priority priority = lag.inUse() || recent-- > 0 ? Priority.ACTIVE : Priority.IDLE;
-            samples.add(priority, RECORDS, lag.sum(PartitionLag::records), lag.group(), lag.topic());
+            samples.add(priority, RECORDS, lag.records(), lag.group(), lag.topic());
             samples.add(priority, SECONDS, lag.seconds(), lag.group(), lag.topic());
-            if (perPartition) {
+            if (maxPartitions > 0) {
                 addPartitions(samples, lag);
             }
         }
         // These come last, so that a full scrape drops them before any lag.
-        report.topics().stream().filter(TopicLag::isShare).forEach(lag -> {
-            addState(samples, lag, "ready", PartitionLag::ready);
-            addState(samples, lag, "in_flight", partition -> partition.queue().inFlight());
-            addState(samples, lag, "waiting", PartitionLag::waiting);
-            addState(samples, lag, "undeliverable", partition -> partition
-                    .queue()
-                    .undeliverable());
-        });
-    }
-
-    private static void addState(Samples samples, TopicLag lag, String state, ToLongFunction<PartitionLag> count) {
-        samples.add(
-                lag.inUse() ? Priority.ACTIVE : Priority.IDLE,
-                SHARE_RECORDS,
-                lag.sum(count),
-                lag.group(),
-                lag.topic(),
-                state);
+        for (TopicLag lag : report.topics()) {
+            Priority priority = lag.inUse() ? Priority.ACTIVE : Priority.IDLE;
+            lag.states()
+                    .forEach(state -> samples.add(
+                            priority, SHARE_RECORDS, state.getValue(), lag.group(), lag.topic(), state.getKey()));
+        }
     }
 
     private static void addPartitions(Samples samples, TopicLag lag) {
+        samples.drop(lag.measured() - lag.partitions().size());
         for (PartitionLag partition : lag.partitions()) {
             samples.add(
                     Priority.PARTITION_LAG,

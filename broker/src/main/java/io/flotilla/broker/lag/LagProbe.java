@@ -13,6 +13,7 @@ import io.flotilla.wire.message.MeasureLagResponse;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +21,18 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Asks the leaders of partitions how far positions are behind. Runs on one loop, one measurement at a time. */
+/** Asks the leaders of partitions how far positions are behind. Any thread may call it; it works on one loop. */
 public final class LagProbe {
     /** Bounds the batches that a leader holds in memory for one request. */
     private static final int POSITIONS_PER_REQUEST = 64;
 
     /** A command gets what the other leaders have answered by then. */
     private static final long COMMAND_TIMEOUT_MS = 3_000;
+
+    /** Bounds the answers that a round keeps for reuse, at about 200 bytes each. It asks for further positions each time. */
+    private static final int MAX_CACHED = 30_000;
 
     private static final Lag NOT_MEASURED = Lag.builder().build();
 
@@ -36,7 +41,7 @@ public final class LagProbe {
     private final ControllerClient brokers;
     private final EventLoop loop;
 
-    /** The last result. It knows the first unread records of positions that have not moved, so a stalled group costs no reads. */
+    /** The answers of the last scrape. It knows the first unread records of positions that have not moved, so a stalled group costs no reads. */
     private Map<Position, Lag> previous = Map.of();
 
     public LagProbe(ClusterView view, LeaderTable leaders, ControllerClient brokers, EventLoop loop) {
@@ -46,44 +51,106 @@ public final class LagProbe {
         this.loop = loop;
     }
 
-    /** Completes on the loop and never fails; the result lacks the positions for which no leader answered. */
-    CompletableFuture<Map<Position, Lag>> measure(Set<Position> positions) {
-        Map<Position, Lag> lags = new HashMap<>();
-        return askLeaders(positions, true, lags).thenApply(done -> {
-            previous = lags;
-            return lags;
-        });
+    /** Starts a round that waits for slow leaders. Only one may run at a time. */
+    Round forScrape() {
+        return new Round(false);
     }
 
-    /** Like {@link #measure}, but from any thread and any number at a time, and it waits only briefly. */
-    CompletableFuture<Map<Position, Lag>> measureOnce(List<Position> positions) {
-        Map<Position, Lag> lags = new HashMap<>();
-        return CompletableFuture.completedFuture(new LinkedHashSet<>(positions))
-                .thenComposeAsync(
-                        distinct -> Futures.orElse(askLeaders(distinct, true, lags), lags, loop, COMMAND_TIMEOUT_MS),
-                        loop)
-                .thenApplyAsync(HashMap::new, loop);
+    /** Starts a round that waits only briefly. */
+    Round forCommand() {
+        return new Round(true);
+    }
+
+    /** One measurement, which takes the groups a slice at a time. */
+    final class Round {
+        private final boolean isBrief;
+        private final Map<Position, Lag> cache = new HashMap<>();
+
+        /** The earliest position without a commit after which no record arrived. Its answer holds for all later ones. */
+        private final Map<PartitionId, Map.Entry<Position, Lag>> quiet = new HashMap<>();
+
+        /** Brokers that failed or were too slow, and would delay each further slice. */
+        private final Set<Integer> skipped = new HashSet<>();
+
+        private Round(boolean isBrief) {
+            this.isBrief = isBrief;
+        }
+
+        /** Completes on the loop and never fails; the result lacks the positions for which no leader answered. */
+        CompletableFuture<Map<Position, Lag>> measure(List<Commit> commits) {
+            return Futures.done().thenComposeAsync(nothing -> measureOnLoop(commits), loop);
+        }
+
+        /** Lets later rounds resume this one's searches. Call it on the loop. */
+        void finish() {
+            previous = cache;
+        }
+
+        private CompletableFuture<Map<Position, Lag>> measureOnLoop(List<Commit> commits) {
+            Map<Position, Lag> lags = new HashMap<>();
+            Set<Position> open = new LinkedHashSet<>();
+            for (Commit commit : commits) {
+                Lag known = known(commit.position());
+                if (known == null) {
+                    open.add(commit.position());
+                } else {
+                    lags.put(commit.position(), known);
+                }
+            }
+            SortedMap<Integer, List<Position>> byLeader = byLeader(open);
+            byLeader.keySet().removeAll(skipped);
+            return Futures.gather(byLeader.entrySet(), led -> askOrSkip(led.getKey(), led.getValue(), lags))
+                    .thenApply(done -> lags);
+        }
+
+        private CompletableFuture<Void> askOrSkip(int broker, List<Position> positions, Map<Position, Lag> lags) {
+            Map<Position, Lag> answers = new HashMap<>();
+            CompletableFuture<Boolean> answered =
+                    ask(broker, positions, 0, true, answers).handle((done, failure) -> failure == null);
+            return (isBrief ? Futures.orElse(answered, false, loop, COMMAND_TIMEOUT_MS) : answered)
+                    .thenAcceptAsync(
+                            complete -> {
+                                if (!complete) {
+                                    skipped.add(broker);
+                                }
+                                lags.putAll(answers);
+                                answers.forEach(this::remember);
+                            },
+                            loop);
+        }
+
+        private @Nullable Lag known(Position position) {
+            Map.Entry<Position, Lag> earliest = position.isCommitted() ? null : quiet.get(position.partition());
+            return earliest != null && earliest.getKey().sinceMs() <= position.sinceMs()
+                    ? earliest.getValue()
+                    : cache.get(position);
+        }
+
+        private void remember(Position position, Lag lag) {
+            if (!position.isCommitted() && lag.timestamp() < 0 && known(position) == null) {
+                quiet.put(position.partition(), Map.entry(position, lag));
+            } else if (cache.size() < MAX_CACHED) {
+                cache.put(position, lag);
+            }
+        }
     }
 
     /** Returns the high watermarks of those partitions whose leaders answer. Any thread, any number at a time; reads no log. */
     public CompletableFuture<Map<PartitionId, Long>> highWatermarks(Set<PartitionId> partitions) {
         Set<Position> starts = new LinkedHashSet<>();
         partitions.forEach(partition -> starts.add(new Position(partition, 0)));
+        Map<Position, Lag> lags = new HashMap<>();
         return CompletableFuture.completedFuture(starts)
-                .thenComposeAsync(positions -> askLeaders(positions, false, new HashMap<>()), loop)
-                .thenApply(lags -> {
+                .thenComposeAsync(
+                        positions -> Futures.gather(
+                                byLeader(positions).entrySet(),
+                                led -> ask(led.getKey(), led.getValue(), 0, false, lags)),
+                        loop)
+                .handle((done, failure) -> {
                     Map<PartitionId, Long> ends = new HashMap<>();
                     lags.forEach((start, lag) -> ends.put(start.partition(), lag.records()));
                     return ends;
                 });
-    }
-
-    private CompletableFuture<Map<Position, Lag>> askLeaders(
-            Set<Position> positions, boolean timestamps, Map<Position, Lag> lags) {
-        CompletableFuture<?>[] answers = byLeader(positions).entrySet().stream()
-                .map(led -> ask(led.getKey(), led.getValue(), 0, timestamps, lags))
-                .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(answers).handle((done, failure) -> lags);
     }
 
     private SortedMap<Integer, List<Position>> byLeader(Set<Position> positions) {

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * The result of one measurement. Immutable.
@@ -58,53 +60,86 @@ record LagReport(List<TopicLag> topics, int unknown, long measuredMs) {
         }
     }
 
-    /** The lag of a group in one topic. */
-    record TopicLag(String group, boolean inUse, boolean isShare, String topic, List<PartitionLag> partitions) {
-        long sum(ToLongFunction<PartitionLag> count) {
-            return partitions.stream().mapToLong(count).sum();
+    /**
+     * The sums of a group in one topic.
+     *
+     * @param states a share group's records by state; empty for other groups
+     * @param measured how many partitions the sums cover
+     * @param partitions the first of those, as far as the metrics may show them
+     */
+    record TopicLag(
+            String group,
+            boolean inUse,
+            String topic,
+            long records,
+            long seconds,
+            List<Map.Entry<String, Long>> states,
+            int measured,
+            List<PartitionLag> partitions) {}
+
+    /** Sums up one slice of groups after the other. Not thread-safe. */
+    static final class Builder {
+        private final Set<String> inUse;
+        private final List<TopicLag> topics = new ArrayList<>();
+        private int partitionsLeft;
+        private int unknown;
+
+        /** @param maxPartitions how many lags of single partitions the report keeps */
+        Builder(Set<String> inUse, int maxPartitions) {
+            this.inUse = inUse;
+            this.partitionsLeft = maxPartitions;
         }
 
-        long seconds() {
-            return partitions.stream().mapToLong(PartitionLag::seconds).max().orElse(0);
+        void add(List<Commit> commits, Map<Position, Lag> lags, long nowMs) {
+            commits.stream()
+                    .collect(Collectors.groupingBy(
+                            commit -> List.of(commit.group(), commit.topic()), LinkedHashMap::new, Collectors.toList()))
+                    .values()
+                    .forEach(ofTopic -> addTopic(ofTopic, lags, nowMs));
         }
-    }
 
-    static LagReport of(CommitReader.Reading reading, Map<Position, Lag> lags, long nowMs) {
-        Map<List<String>, List<Commit>> byTopic = new LinkedHashMap<>();
-        for (Commit commit : reading.commits()) {
-            byTopic.computeIfAbsent(List.of(commit.group(), commit.topic()), first -> new ArrayList<>())
-                    .add(commit);
-        }
-        List<TopicLag> topics = new ArrayList<>();
-        int unknown = reading.omitted();
-        for (List<Commit> ofTopic : byTopic.values()) {
-            List<PartitionLag> partitions = measured(ofTopic, lags, nowMs);
-            long unanswered = ofTopic.stream()
-                    .filter(commit -> !lags.containsKey(commit.position()))
-                    .count();
-            unknown += (int) unanswered;
-            if (unanswered == 0 && !partitions.isEmpty()) {
-                Commit first = ofTopic.get(0);
-                topics.add(new TopicLag(
-                        first.group(),
-                        reading.inUse().contains(first.group()),
-                        !first.position().shareGroup().isEmpty(),
-                        first.topic(),
-                        partitions));
+        private void addTopic(List<Commit> commits, Map<Position, Lag> lags, long nowMs) {
+            List<PartitionLag> all = new ArrayList<>();
+            for (Commit commit : commits) {
+                Lag lag = lags.get(commit.position());
+                if (lag != null) {
+                    all.add(PartitionLag.of(commit, lag, nowMs));
+                }
             }
-        }
-        return new LagReport(topics, unknown, nowMs);
-    }
-
-    private static List<PartitionLag> measured(List<Commit> commits, Map<Position, Lag> lags, long nowMs) {
-        List<PartitionLag> partitions = new ArrayList<>();
-        for (Commit commit : commits) {
-            Lag lag = lags.get(commit.position());
-            if (lag != null) {
-                partitions.add(PartitionLag.of(commit, lag, nowMs));
+            int unanswered = commits.size() - all.size();
+            unknown += unanswered;
+            all.removeIf(partition -> partition.records() < 0);
+            if (unanswered > 0 || all.isEmpty()) {
+                return;
             }
+            Commit first = commits.get(0);
+            int kept = Math.min(partitionsLeft, all.size());
+            partitionsLeft -= kept;
+            topics.add(new TopicLag(
+                    first.group(),
+                    inUse.contains(first.group()),
+                    first.topic(),
+                    sum(all, PartitionLag::records),
+                    all.stream().mapToLong(PartitionLag::seconds).max().orElse(0),
+                    first.position().shareGroup().isEmpty() ? List.of() : states(all),
+                    all.size(),
+                    List.copyOf(all.subList(0, kept))));
         }
-        partitions.removeIf(partition -> partition.records() < 0);
-        return partitions;
+
+        private static List<Map.Entry<String, Long>> states(List<PartitionLag> all) {
+            return List.of(
+                    Map.entry("ready", sum(all, PartitionLag::ready)),
+                    Map.entry("in_flight", sum(all, lag -> lag.queue().inFlight())),
+                    Map.entry("waiting", sum(all, PartitionLag::waiting)),
+                    Map.entry("undeliverable", sum(all, lag -> lag.queue().undeliverable())));
+        }
+
+        private static long sum(List<PartitionLag> all, ToLongFunction<PartitionLag> count) {
+            return all.stream().mapToLong(count).sum();
+        }
+
+        LagReport build(long nowMs) {
+            return new LagReport(topics, unknown, nowMs);
+        }
     }
 }

@@ -2,7 +2,9 @@ package io.flotilla.broker.lag;
 
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.Clock;
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupActivity;
+import io.flotilla.broker.lag.CommitReader.Scope;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -12,13 +14,16 @@ import io.flotilla.wire.message.ListReadersRequest;
 import io.flotilla.wire.message.ListReadersResponse;
 import io.flotilla.wire.message.ListReadersResponse.Reader;
 import io.flotilla.wire.message.RedriveGroups;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** ListReaders, between brokers: where the groups that this broker coordinates stand in partitions whose records are about to expire. */
 public final class ListReadersHandler implements Handler<ListReadersRequest, ListReadersResponse> {
@@ -47,20 +52,31 @@ public final class ListReadersHandler implements Handler<ListReadersRequest, Lis
         Map<PartitionId, Long> due = new HashMap<>();
         request.partitions()
                 .forEach(each -> due.put(new PartitionId(each.topicId(), each.partition()), each.dueOffset()));
-        return reader.readMatching(group -> holders.contains(group.groupId()) || isActive(group), due::containsKey)
-                .thenApply(commits -> ListReadersResponse.builder()
-                        .readers(commits.stream()
-                                .filter(commit -> commit.position().isCommitted())
-                                .filter(commit -> holders.contains(commit.group())
-                                        || commit.position().offset()
-                                                < due.getOrDefault(
-                                                        commit.position().partition(), 0L))
-                                .sorted(Comparator.comparing(commit -> !holders.contains(commit.group())))
-                                .limit(MAX_READERS)
-                                .map(ListReadersHandler::describe)
-                                .toList())
-                        .build())
+        List<Reader> readers = new ArrayList<>();
+        Predicate<Commit> matters = commit -> {
+            Long dueOffset = due.get(commit.position().partition());
+            return dueOffset != null
+                    && (holders.contains(commit.group()) || commit.position().offset() < dueOffset);
+        };
+        return reader.list()
+                .thenCompose(groups -> reader.read(holdersAndActive(groups, holders), Scope.COMMITS, commits -> {
+                    commits.stream()
+                            .filter(matters)
+                            .limit(MAX_READERS - readers.size())
+                            .forEachOrdered(commit -> readers.add(describe(commit)));
+                    return Futures.done();
+                }))
+                .thenApply(
+                        done -> ListReadersResponse.builder().readers(readers).build())
                 .exceptionally(failure -> error(context, request, CoordinatorException.errorOf(failure), ""));
+    }
+
+    private List<String> holdersAndActive(List<GroupActivity> groups, Set<String> holders) {
+        return groups.stream()
+                .filter(group -> holders.contains(group.groupId()) || isActive(group))
+                .map(GroupActivity::groupId)
+                .sorted(Comparator.comparing(id -> !holders.contains(id)))
+                .toList();
     }
 
     private boolean isActive(GroupActivity group) {

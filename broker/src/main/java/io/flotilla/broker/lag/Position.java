@@ -18,6 +18,12 @@ record Position(PartitionId partition, long offset, long sinceMs, String shareGr
         return new Position(partition, -1, sinceMs, "");
     }
 
+    /** A record's own hash collides for neighbouring partitions and offsets. */
+    @Override
+    public int hashCode() {
+        return Long.hashCode((offset + sinceMs) * 0x9E3779B97F4A7C15L) + partition.hashCode() + shareGroup.hashCode();
+    }
+
     boolean isCommitted() {
         return offset >= 0;
     }

@@ -64,6 +64,11 @@ public final class Samples {
         }
     }
 
+    /** Counts series that their source left out, because they lie beyond the limit. */
+    public void drop(int series) {
+        added += series;
+    }
+
     /** Returns the most series that the scrape keeps. */
     public int limit() {
         return limit;

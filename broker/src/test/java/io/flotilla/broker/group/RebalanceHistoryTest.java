@@ -137,16 +137,49 @@ class RebalanceHistoryTest {
         assertThat(bed.heap.usedBytes()).isZero();
     }
 
-    @Test
-    void onlyAMemberThatLeavesSoonCountsAsARepeat() {
+    /** Plays three runs, in each of which all members join, stay and depart. */
+    private long repeats(int members, Duration stay, RebalanceCause departure, Duration pause) {
         RebalanceLog log = new RebalanceLog(bed.loop, bed.heap);
-        Trigger left = Trigger.left(new Trigger.Member("m", new Trigger.Client("c", "h"), bed.loop.millis(), 0), null);
-        log.add("looping", "classic", left, 0);
-        bed.loop.advance(Duration.ofMinutes(31).toMillis());
-        log.add("deployed", "classic", left, 0);
-        assertThat(log.counts())
-                .containsExactlyInAnyOrder(
-                        new RebalanceLog.Count("looping", "classic", 1, 1),
-                        new RebalanceLog.Count("deployed", "classic", 1, 0));
+        for (int run = 0; run < 3; run++) {
+            Trigger.Member member = newMember();
+            for (int size = 1; size <= members; size++) {
+                log.add(GROUP, "classic", new Trigger(RebalanceCause.JOINED, member, ""), size);
+            }
+            bed.loop.advance(stay.toMillis());
+            for (int size = members - 1; size >= 0; size--) {
+                log.add(GROUP, "classic", new Trigger(departure, member, ""), size);
+            }
+            bed.loop.advance(pause.toMillis());
+        }
+        return log.counts().get(0).repeated();
+    }
+
+    private Trigger.Member newMember() {
+        return new Trigger.Member("m", new Trigger.Client("c", "h"), bed.loop.millis(), 0);
+    }
+
+    @Test
+    void aLoopRepeatsButNeitherADeploymentNorAPeriodicJob() {
+        Duration brief = Duration.ofSeconds(5);
+        Duration tenMinutes = Duration.ofMinutes(10);
+        assertThat(repeats(1, brief, RebalanceCause.LEFT, brief)).isEqualTo(2);
+        assertThat(repeats(1, tenMinutes, RebalanceCause.POLL_INTERVAL, tenMinutes))
+                .isEqualTo(3);
+        assertThat(repeats(1, Duration.ofMinutes(31), RebalanceCause.LEFT, brief))
+                .isZero();
+        assertThat(repeats(1, brief, RebalanceCause.LEFT, tenMinutes)).isZero();
+        assertThat(repeats(3, brief, RebalanceCause.LEFT, tenMinutes)).isZero();
+        assertThat(repeats(1, brief, RebalanceCause.SESSION_EXPIRED, tenMinutes))
+                .isZero();
+    }
+
+    @Test
+    void aMemberThatReturnsDuringTheRebalanceOfItsDepartureRepeats() {
+        RebalanceLog log = new RebalanceLog(bed.loop, bed.heap);
+        for (int i = 0; i < 3; i++) {
+            log.add(GROUP, "classic", Trigger.left(newMember(), null), 2);
+            bed.loop.advance(60_000);
+        }
+        assertThat(log.counts().get(0).repeated()).isEqualTo(2);
     }
 }

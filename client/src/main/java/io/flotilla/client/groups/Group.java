@@ -64,7 +64,7 @@ public record Group(
      * @param start the log start offset
      * @param stable the last stable offset; null also if {@code lag} is an estimate, as with a broker of an older release
      * @param end the high watermark; null if no leader answered
-     * @param lag the offsets from the first unread record to the end. Without a commit, only records since the assignment count; if there
+     * @param lag the offsets from the first unread record to the end. Without a commit, only records since the group began to read count; if there
      *     are only older ones, the lag is unknown
      * @param ageMs of the first unread record; null also if there is none
      * @param members those that the partition is assigned to; more than one only in a share group
@@ -140,11 +140,12 @@ public record Group(
                 .toList();
     }
 
-    /** The sum of the lags that are known. It is 0 only if the group is known to have read everything, and otherwise null. */
+    /** The sum of the lags that are known. Null instead of 0 if a leader did not answer, or if a group without any offset may have records to read. */
     public @Nullable Long lag() {
         long sum =
                 partitions.stream().map(Progress::lag).filter(Objects::nonNull).reduce(0L, Long::sum);
-        return sum == 0 && (partitions.isEmpty() || lacksLags()) ? null : sum;
+        boolean commits = partitions.stream().anyMatch(progress -> progress.offset() != null);
+        return sum == 0 && (partitions.isEmpty() || (commits ? lacksEnds() : lacksLags())) ? null : sum;
     }
 
     /** The age of the oldest unread record; null if there is none or its age is unknown. */

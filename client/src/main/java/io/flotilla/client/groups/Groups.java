@@ -16,7 +16,6 @@ import io.flotilla.wire.message.ListIdleGroupsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Groups {
     private static final String LIST = "the list of groups";
-    private static final int MAX_DELETES_PER_REQUEST = 100;
+    private static final int MAX_GROUPS_PER_REQUEST = 100;
 
     private final KafkaClient client;
 
@@ -102,7 +101,7 @@ public final class Groups {
         return new IdleTimes(byGroup, copied, idle.missingBrokers());
     }
 
-    /** Describes all groups, ordered by id, with a few requests to each broker however many groups there are. */
+    /** Describes all groups, ordered by id, with a few requests for each batch of them. */
     public List<Group> describeAll() {
         return client.retrying(() -> {
             GroupInspector inspector = new GroupInspector(client);
@@ -172,12 +171,18 @@ public final class Groups {
         }
     }
 
-    /** Splits groups by coordinator and type, so that one request describes each part. */
-    private static Collection<List<Listed>> batches(List<Listed> groups) {
-        return groups.stream()
+    /** Splits groups by coordinator, type and number, so that one request of a bounded size covers each part. */
+    private static List<List<Listed>> batches(List<Listed> groups) {
+        List<List<Listed>> batches = new ArrayList<>();
+        for (List<Listed> alike : groups.stream()
                 .collect(Collectors.groupingBy(
                         group -> List.of(group.coordinator(), group.type().name())))
-                .values();
+                .values()) {
+            for (int from = 0; from < alike.size(); from += MAX_GROUPS_PER_REQUEST) {
+                batches.add(alike.subList(from, Math.min(alike.size(), from + MAX_GROUPS_PER_REQUEST)));
+            }
+        }
+        return batches;
     }
 
     private static void add(GroupInspector inspector, List<Listed> batch) {
@@ -217,16 +222,12 @@ public final class Groups {
     public List<String> deleteAll(List<Listed> groups, Consumer<String> deleted) {
         List<String> remaining = new ArrayList<>();
         for (List<Listed> batch : batches(groups)) {
-            for (int from = 0; from < batch.size(); from += MAX_DELETES_PER_REQUEST) {
-                List<String> ids = batch.subList(from, Math.min(batch.size(), from + MAX_DELETES_PER_REQUEST)).stream()
-                        .map(Listed::id)
-                        .toList();
-                DeleteGroupsResponse response = client.call(batch.get(0).coordinator(), new DeleteGroupsRequest(ids));
-                for (DeleteGroupsResponse.Group result : response.results()) {
-                    switch (ErrorCode.of(result.errorCode())) {
-                        case NONE, GROUP_ID_NOT_FOUND -> deleted.accept(result.groupId());
-                        default -> remaining.add(result.groupId());
-                    }
+            List<String> ids = batch.stream().map(Listed::id).toList();
+            DeleteGroupsResponse response = client.call(batch.get(0).coordinator(), new DeleteGroupsRequest(ids));
+            for (DeleteGroupsResponse.Group result : response.results()) {
+                switch (ErrorCode.of(result.errorCode())) {
+                    case NONE, GROUP_ID_NOT_FOUND -> deleted.accept(result.groupId());
+                    default -> remaining.add(result.groupId());
                 }
             }
         }

@@ -24,7 +24,7 @@ final class LagNotes {
                         note(
                                 group,
                                 each -> each.offset() == null && isBehind(each),
-                                "The group has no offset in %s, so the lag counts only the records since its assignment."),
+                                "The group has no offset in %s, so the lag counts only the records since it began to read."),
                         note(
                                 group,
                                 each -> each.offset() != null && each.end() != null && each.offset() > each.end(),

@@ -139,7 +139,8 @@ final class GroupCommandsTest {
         Map<String, Object> settings = Map.of("enable.auto.commit", false, "group.protocol", type);
         try (PollingMember member = PollingMember.of(clients, name, name, settings)) {
             Await.until("it has the partitions", () -> member.assignment().size() == 2);
-            assertThat(cli.json(describe).get("lag")).hasToString("null");
+            assertThat(cli.json(describe).get("lag")).hasToString("0");
+            assertThat(cli.json(describe).get("lagComplete")).hasToString("false");
             assertThat(cli.out(describe)).contains("The lag of " + name + "-1 is unknown");
 
             clients.produce(new TopicPartition(name, 1), "a", "b");

@@ -1,13 +1,16 @@
 package io.flotilla.itests.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.harness.Command;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.TestDirectory;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +30,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Three brokers serve healthy applications whose commits look like trouble. All read one topic with a quiet and a busy partition. */
+/** Three brokers serve healthy applications whose commits look like trouble, and two sick ones. All read one topic with a quiet and a busy partition. */
 @Tag("full")
 final class HealthyApplicationsTest {
     private static final String TOPIC = "events";
@@ -38,6 +42,11 @@ final class HealthyApplicationsTest {
 
     /** Longer than the silence that {@code group explain} allows a group without commits. */
     private static final Duration WATCH = Duration.ofSeconds(90);
+
+    /** Each scrape stands for a minute, so the applications' pauses of a minute stand for a quarter of an hour. */
+    private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(AlertReplay.SECONDS_PER_MINUTE);
+
+    private static final int ALERT_MINUTES = 40;
 
     private final ProcessCluster cluster = ProcessCluster.start(
             3, TestDirectory.empty("healthy-applications"), Map.of("offsets.topic.num.partitions", "3"));
@@ -64,26 +73,34 @@ final class HealthyApplicationsTest {
     }
 
     @Test
-    void noneIsCalledStuck() throws Exception {
+    void noneIsCalledStuckOrFiresAnAlert(@TempDir Path directory) throws Exception {
+        assumeTrue(Command.of("promtool", "--version").works(), "promtool is not installed");
         List<Application> applications = List.of(
                 new Application("slow-commits", group -> subscribe(group, "auto.commit.interval.ms", 60_000)),
                 new Application("no-commits", group -> subscribe(group, "enable.auto.commit", false), "stuck"),
                 new Application("checkpoints", this::checkpoint, "no_members"),
                 new Application("file-sink", this::writeFiles, "stuck"),
-                new Application("periodic-job", this::runPeriodically, "no_members"));
+                new Application("periodic-job", group -> runEvery(MINUTE, group), "no_members"));
         clients.createTopic(TOPIC, 2);
         List<Future<?>> running = new ArrayList<>(List.of(start(TOPIC, this::feed)));
+        running.add(start("stuck", this::stopCommitting));
+        running.add(start("looping", group -> runEvery(Duration.ofSeconds(1), group)));
         applications.forEach(each -> running.add(start(each.group(), each.task())));
-        Await.until(MINUTE, () -> "all read, not only " + reading, () -> reading.size() == applications.size());
+        Await.until(MINUTE, () -> "all read, not only " + reading, () -> reading.size() == applications.size() + 2);
         Await.until(
                 "the first checkpoint",
                 () -> new Cli(clients).run("group describe checkpoints").exit() == 0);
 
         List<Future<?>> watchers = new ArrayList<>();
         applications.forEach(each -> watchers.add(start(each.group(), group -> watch(each))));
+        AlertReplay alerts = new AlertReplay();
+        while (alerts.minutes() < ALERT_MINUTES && runsAfter(SCRAPE_INTERVAL)) {
+            alerts.add(List.of(cluster.scrape(1), cluster.scrape(2), cluster.scrape(3)));
+        }
         join(watchers);
         stop.countDown();
         join(running);
+        alerts.assertFiring(Map.of("stuck", "FlotillaConsumerLag", "looping", "FlotillaGroupNeverSettles"), directory);
     }
 
     private void watch(Application application) throws InterruptedException {
@@ -116,6 +133,17 @@ final class HealthyApplicationsTest {
         }
     }
 
+    private void stopCommitting(String group) {
+        try (var consumer = clients.consumer(Map.of("group.id", group, "enable.auto.commit", false))) {
+            consumer.subscribe(List.of(TOPIC));
+            pollFor(POLL, group, consumer);
+            consumer.commitSync();
+            while (runs()) {
+                poll(group, consumer);
+            }
+        }
+    }
+
     private void checkpoint(String group) {
         try (var consumer = clients.consumer(Map.of("group.id", group, "enable.auto.commit", false))) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1)));
@@ -141,13 +169,13 @@ final class HealthyApplicationsTest {
         }
     }
 
-    private void runPeriodically(String group) throws InterruptedException {
+    private void runEvery(Duration pause, String group) throws InterruptedException {
         do {
             try (var consumer = clients.consumer(Map.of("group.id", group))) {
                 consumer.subscribe(List.of(TOPIC));
                 pollFor(Duration.ofSeconds(5), group, consumer);
             }
-        } while (runsAfter(MINUTE));
+        } while (runsAfter(pause));
     }
 
     /** The time starts with the first record. */

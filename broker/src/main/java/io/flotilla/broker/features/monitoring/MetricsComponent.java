@@ -58,7 +58,9 @@ public final class MetricsComponent implements Component {
                 new DescribeQueueHandler(commits, probe, parts.environment().clock());
 
         boolean perPartition = parts.config().get(MetricsProperties.PER_PARTITION);
-        GroupLag lag = new GroupLag(commits, probe, loop, parts.environment().clock(), parts.metrics(), perPartition);
+        int maxSeries = parts.config().get(MetricsProperties.MAX_SERIES);
+        GroupLag lag = new GroupLag(
+                commits, probe, loop, parts.environment().clock(), parts.metrics(), perPartition ? maxSeries : 0);
         TopicSeries topics = new TopicSeries(parts.metadata(), parts.replicas(), perPartition);
         parts.metrics()
                 .series(
@@ -72,7 +74,7 @@ public final class MetricsComponent implements Component {
                                 shares.series(),
                                 groups.coordinators().rebalanceSeries(),
                                 parts.usage().users()),
-                        parts.config().get(MetricsProperties.MAX_SERIES));
+                        maxSeries);
     }
 
     @Override

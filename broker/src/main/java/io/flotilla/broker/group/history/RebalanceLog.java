@@ -24,16 +24,19 @@ public final class RebalanceLog {
     /** The logs of all 50 partitions together take less than a tenth of the pool. */
     private static final int POOL_SHARES = 512;
 
-    private static final int HISTORY_BYTES = 280;
+    private static final int HISTORY_BYTES = 288;
     private static final int REBALANCE_BYTES = 64;
 
     /** A member that leaves sooner is likely to be in a loop. The members that a deployment replaces are older. */
     private static final long SHORT_STAY_MS = Duration.ofMinutes(30).toMillis();
 
+    /** A group that stays empty for this long is a job between two runs, not a member in a loop. */
+    private static final long MIN_BREAK_MS = Duration.ofSeconds(30).toMillis();
+
     /**
      * A group's rebalances since the log has known it.
      *
-     * @param repeated those in which a member left after a short stay, or changed its subscription
+     * @param repeated those in which a member left after a short stay and was replaced, or changed its subscription
      */
     public record Count(String groupId, String type, long all, long repeated) {}
 
@@ -43,6 +46,9 @@ public final class RebalanceLog {
         String type = "";
         long all;
         long repeated;
+
+        /** Departures after a short stay. They count as repeated once a member joins, unless the group took a break first. */
+        int unreplaced;
 
         /** What the pool counts for it. */
         long bytes;
@@ -134,10 +140,7 @@ public final class RebalanceLog {
     private void append(String groupId, History history, Trigger trigger, int members) {
         long now = clock.millis();
         Trigger.Member member = trigger.member();
-        boolean leftEarly = trigger.cause().isDeparture() && now - member.joinedMs() < SHORT_STAY_MS;
-        if (leftEarly || trigger.cause() == RebalanceCause.SUBSCRIPTION) {
-            history.repeated++;
-        }
+        countRepeats(history, trigger, members, now);
         if (history.recent.size() == MAX_REBALANCES) {
             history.recent.remove(0);
         }
@@ -160,6 +163,27 @@ public final class RebalanceLog {
             completeSinceMs =
                     Math.max(completeSinceMs, quietest.getValue().last().timeMs());
             forget(quietest.getKey());
+        }
+    }
+
+    private static void countRepeats(History history, Trigger trigger, int members, long now) {
+        RebalanceCause cause = trigger.cause();
+        if (!history.recent.isEmpty()) {
+            Rebalance last = history.last();
+            if (last.members() == 0 && now - last.timeMs() >= MIN_BREAK_MS) {
+                history.unreplaced = 0;
+            }
+            // A member that joins during a rebalance shows only in the group's size.
+            if (members + (cause.isDeparture() ? 1 : 0) > last.members()) {
+                history.repeated += history.unreplaced;
+                history.unreplaced = 0;
+            }
+        }
+        boolean leftEarly = cause.isDeparture() && now - trigger.member().joinedMs() < SHORT_STAY_MS;
+        if (cause == RebalanceCause.SUBSCRIPTION || (leftEarly && cause == RebalanceCause.POLL_INTERVAL)) {
+            history.repeated++;
+        } else if (leftEarly) {
+            history.unreplaced++;
         }
     }
 

@@ -12,12 +12,18 @@ import java.util.TreeMap;
 /** The committed offsets of one group, by topic and partition. */
 public final class OffsetTable {
     /** A topic's entry, its map and its id. */
-    private static final int TOPIC_BYTES = 136;
+    private static final int TOPIC_BYTES = 144;
 
     /** A partition number that the JVM does not cache. */
     private static final int BOXED_BYTES = 16;
 
-    private final SortedMap<String, SortedMap<Integer, CommittedOffset>> topics = new TreeMap<>();
+    private final SortedMap<String, Topic> topics = new TreeMap<>();
+
+    @SuppressWarnings("serial")
+    private static final class Topic extends TreeMap<Integer, CommittedOffset> {
+        /** The earliest time at which the group is known to have read the topic. Not stored: a replay finds the oldest commit. */
+        long readSinceMs = Long.MAX_VALUE;
+    }
 
     /** The offsets that a live seek wrote. Null while there are none, as in nearly all groups. */
     private Map<Place, LiveSeek> seeks;
@@ -58,12 +64,23 @@ public final class OffsetTable {
     public long put(String topic, int partition, CommittedOffset offset) {
         long growth = growth(topic, partition, offset) - endSeek(topic, partition);
         lastCommitMs = Math.max(lastCommitMs, offset.commitTimestamp());
-        SortedMap<Integer, CommittedOffset> partitions = topics.computeIfAbsent(topic, name -> new TreeMap<>());
+        Topic partitions = topics.computeIfAbsent(topic, name -> new Topic());
+        partitions.readSinceMs = Math.min(partitions.readSinceMs, offset.commitTimestamp());
         CommittedOffset sibling = partitions.isEmpty() ? offset : partitions.get(partitions.firstKey());
         CommittedOffset stored = offset.after(partitions.get(partition), sibling);
         partitions.put(partition, stored);
         commitIntervalMs = stored.intervalMs();
         return growth;
+    }
+
+    /** Notes a time at which the group read a topic, and returns the earliest such time. Only a topic with offsets remembers it. */
+    public long readSince(String topic, long readMs) {
+        Topic known = topics.get(topic);
+        if (known == null) {
+            return readMs;
+        }
+        known.readSinceMs = Math.min(known.readSinceMs, readMs);
+        return known.readSinceMs;
     }
 
     /** Notes that a live seek wrote the offset that was just put. Returns the heap that it added, in bytes. */
@@ -129,7 +146,8 @@ public final class OffsetTable {
 
     /** A topic's offsets by partition; empty when there are none. */
     public SortedMap<Integer, CommittedOffset> partitions(String topic) {
-        return topics.getOrDefault(topic, Collections.emptySortedMap());
+        Topic partitions = topics.get(topic);
+        return partitions == null ? Collections.emptySortedMap() : partitions;
     }
 
     /** Everything, for reading only. */
