@@ -1,4 +1,4 @@
-@import io.flotilla.client.groups.Group
+@import io.flotilla.client.groups.GroupSummary
 @import io.flotilla.console.topics.TopicPage
 @import io.flotilla.console.web.*
 @param TopicPage.Readers readers
@@ -11,7 +11,7 @@
   <div class="table"><table>
     <thead><tr><th>Group</th><th class="wide-only">Type</th><th>State</th><th class="num wide-only">Members</th><th class="num">Lag in this topic</th></tr></thead>
     <tbody>
-    @for(Group group : readers.groups())
+    @for(GroupSummary group : readers.groups())
       <tr>
         <td class="wrap"><a href="${Links.group(group.id())}">${group.id()}</a></td>
         <td class="wide-only">${group.type().toString()}</td>

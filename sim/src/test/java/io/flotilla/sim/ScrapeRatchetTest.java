@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * length. Lower a bound when you make something cheaper.
  */
 @Tag("ci")
+@Isolated("The heap of other tests would count")
 class ScrapeRatchetTest {
     @RegisterExtension
     static final Seeds QUIET = new Seeds();

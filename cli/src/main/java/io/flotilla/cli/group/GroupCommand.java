@@ -11,6 +11,7 @@ import io.flotilla.client.admin.Configs;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.groups.Group;
 import io.flotilla.client.groups.GroupPause;
+import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.groups.GroupType;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.OffsetLoss;
@@ -60,7 +61,7 @@ public final class GroupCommand implements Runnable {
             @Option(names = "--json", description = Json.HELP) boolean json) {
         try (KafkaClient client = cluster.connect()) {
             Groups groups = new Groups(client);
-            Listing listing = lag ? withLag(groups.describeAll(), type, json) : plain(groups.list(), type);
+            Listing listing = lag ? withLag(groups.summarizeAll(), type, json) : plain(groups.list(), type);
             listing.print(out(), json);
         }
     }
@@ -75,9 +76,9 @@ public final class GroupCommand implements Runnable {
         return listing;
     }
 
-    private static Listing withLag(List<Group> groups, @Nullable GroupType type, boolean json) {
+    private static Listing withLag(List<GroupSummary> groups, @Nullable GroupType type, boolean json) {
         Listing listing = new Listing("group", "state", "protocol", "type", "members", "lag", "ageMs", "lagComplete");
-        for (Group group : groups) {
+        for (GroupSummary group : groups) {
             if (type == null || type == group.type()) {
                 listing.row(
                         group.id(),

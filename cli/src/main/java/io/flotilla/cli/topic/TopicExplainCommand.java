@@ -7,7 +7,7 @@ import io.flotilla.cli.options.RegistryOptions;
 import io.flotilla.cli.output.Json;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.records.Decoded;
 import io.flotilla.client.records.Decoder;
@@ -100,7 +100,7 @@ final class TopicExplainCommand implements Runnable {
     private UsageReport report(KafkaClient client, MetadataResponse.Topic topic) {
         TopicUsers users = TopicUsers.of(client, name);
         Instant now = Instant.now();
-        List<Group> groups = new Groups(client).reading(topic).items();
+        List<GroupSummary> groups = new Groups(client).reading(topic).items();
         PartitionShares partitions = PartitionShares.measure(client, topic, now);
         FrequentKeys keys = null;
         String keysProblem = null;

@@ -7,7 +7,7 @@ import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Table;
 import io.flotilla.client.Amounts;
-import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.topics.TopicUser;
 import io.flotilla.client.topics.TopicUsers;
 import io.flotilla.client.usage.FrequentKeys;
@@ -40,7 +40,7 @@ record UsageReport(
         String topic,
         Instant now,
         TopicUsers users,
-        List<Group> groups,
+        List<GroupSummary> groups,
         PartitionShares partitions,
         @Nullable FrequentKeys keys,
         @Nullable String keysProblem) {
@@ -239,7 +239,7 @@ record UsageReport(
         return json;
     }
 
-    private static Map<String, Object> groupJson(Group group) {
+    private static Map<String, Object> groupJson(GroupSummary group) {
         return Json.object(
                 "group",
                 group.id(),

@@ -38,6 +38,9 @@ final class GroupInspector {
     /** By group. Lacks the partitions that its coordinator could not measure. */
     private final Map<String, Map<TopicPartition, Partition>> measured = new HashMap<>();
 
+    /** Partitions whose leader did not tell their end. Asking again would delay each further batch. */
+    private final Set<TopicPartition> unanswered = new TreeSet<>();
+
     /** @param shareLags those that Kafka's API reports for a share group, which finishes records out of order */
     private record Collected(
             GroupType type,
@@ -123,18 +126,24 @@ final class GroupInspector {
         }
     }
 
-    /** The groups that were added, ordered by id. */
-    List<Group> groups() {
+    /** Returns the groups that were added, ordered by id, and forgets them. */
+    List<Group> drain() {
         Set<TopicPartition> unmeasured = new TreeSet<>();
         found.forEach((id, group) -> group.partitions().keySet().stream()
                 .filter(partition -> isWanted(partition) && !measured(id).containsKey(partition))
                 .forEach(unmeasured::add));
+        unmeasured.removeAll(unanswered);
         Offsets offsets = new Offsets(client);
         Map<TopicPartition, Long> ends = offsets.available(directory, unmeasured, Topics.LATEST);
         Map<TopicPartition, Long> starts = offsets.available(directory, ends.keySet(), Topics.EARLIEST);
-        return found.values().stream()
+        unmeasured.removeAll(ends.keySet());
+        unanswered.addAll(unmeasured);
+        List<Group> groups = found.values().stream()
                 .map(group -> describe(group, starts, ends))
                 .toList();
+        found.clear();
+        measured.clear();
+        return groups;
     }
 
     private boolean isWanted(TopicPartition partition) {

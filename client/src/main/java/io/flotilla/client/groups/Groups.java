@@ -22,7 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -101,27 +105,43 @@ public final class Groups {
         return new IdleTimes(byGroup, copied, idle.missingBrokers());
     }
 
-    /** Describes all groups, ordered by id, with a few requests for each batch of them. */
-    public List<Group> describeAll() {
-        return client.retrying(() -> {
-            GroupInspector inspector = new GroupInspector(client);
-            batches(list()).forEach(batch -> add(inspector, batch));
-            return inspector.groups();
-        });
+    /** Summarizes all groups, ordered by id, with a few requests for each batch of them. */
+    public List<GroupSummary> summarizeAll() {
+        return client.retrying(() -> inspect(new GroupInspector(client), list(), Groups::add, GroupSummary::of));
     }
 
-    /** Like {@link #describeAll} for some groups, but leaves out those whose coordinator is down or refuses. */
+    /** Like {@link #summarizeAll} for some groups, but leaves out those whose coordinator is down or refuses. */
+    public List<GroupSummary> summarizeAvailable(List<Listed> groups) {
+        return inspectAvailable(groups, GroupSummary::of);
+    }
+
+    /** Like {@link #summarizeAvailable} with every partition, so only for a page of groups. */
     public List<Group> describeAvailable(List<Listed> groups) {
-        if (groups.isEmpty()) {
-            return List.of();
-        }
-        GroupInspector inspector = client.retrying(() -> new GroupInspector(client));
-        batches(groups).forEach(batch -> addAvailable(inspector, batch));
-        return inspector.groups();
+        return inspectAvailable(groups, group -> group);
     }
 
-    /** Describes the available groups that read a topic, with their progress in that topic alone. */
-    public Partial<Group> reading(MetadataResponse.Topic topic) {
+    private <T> List<T> inspectAvailable(List<Listed> groups, Function<Group, T> keep) {
+        return groups.isEmpty()
+                ? List.of()
+                : inspect(client.retrying(() -> new GroupInspector(client)), groups, this::addAvailable, keep);
+    }
+
+    /** Holds the partitions of one batch at a time, because the console runs this in a broker's heap. */
+    private static <T> List<T> inspect(
+            GroupInspector inspector,
+            List<Listed> groups,
+            BiConsumer<GroupInspector, List<Listed>> add,
+            Function<Group, T> keep) {
+        SortedMap<String, T> kept = new TreeMap<>();
+        for (List<Listed> batch : batches(groups)) {
+            add.accept(inspector, batch);
+            inspector.drain().forEach(group -> kept.put(group.id(), keep.apply(group)));
+        }
+        return List.copyOf(kept.values());
+    }
+
+    /** Summarizes the available groups that read a topic, with their progress in that topic alone. */
+    public Partial<GroupSummary> reading(MetadataResponse.Topic topic) {
         return readers(topic).known();
     }
 
@@ -130,17 +150,15 @@ public final class Groups {
      *
      * @param sawAll whether every group that the brokers listed could be described
      */
-    public record Readers(Partial<Group> known, boolean sawAll) {}
+    public record Readers(Partial<GroupSummary> known, boolean sawAll) {}
 
     /** Like {@link #reading}, but also tells whether it had to skip a group. */
     public Readers readers(MetadataResponse.Topic topic) {
         Partial<Listed> all = listAvailable();
-        GroupInspector inspector = new GroupInspector(client, topic);
-        batches(all.items()).forEach(batch -> addAvailable(inspector, batch));
-        List<Group> described = inspector.groups();
-        List<Group> readers = described.stream()
-                .filter(group -> !group.partitions().isEmpty())
-                .toList();
+        List<GroupSummary> described =
+                inspect(new GroupInspector(client, topic), all.items(), this::addAvailable, GroupSummary::of);
+        List<GroupSummary> readers =
+                described.stream().filter(GroupSummary::hasPartitions).toList();
         return new Readers(
                 new Partial<>(readers, all.missingBrokers(), all.leaderless()),
                 all.isComplete() && described.size() >= all.items().size());
@@ -203,7 +221,7 @@ public final class Groups {
                     break;
                 }
             }
-            return inspector.groups().stream().findFirst();
+            return inspector.drain().stream().findFirst();
         });
     }
 

@@ -3,7 +3,7 @@ package io.flotilla.client.queues;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.TopicPartition;
 import io.flotilla.client.connection.KafkaClient;
-import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.queues.RedriveCounts.Outcome;
 import io.flotilla.client.records.KeySample;
@@ -339,7 +339,7 @@ public final class Redrive implements AutoCloseable {
         for (String topic : targets.keySet()) {
             Groups.Readers readers = groups.readers(new Topics(client).describe(topic));
             List<String> others = readers.known().items().stream()
-                    .map(Group::id)
+                    .map(GroupSummary::id)
                     .filter(id -> !id.equals(queue.group()))
                     .toList();
             if (!others.isEmpty()) {

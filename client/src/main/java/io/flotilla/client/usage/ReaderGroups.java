@@ -1,6 +1,7 @@
 package io.flotilla.client.usage;
 
 import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.topics.TopicUser;
 import java.util.HashMap;
 import java.util.List;
@@ -14,8 +15,8 @@ public final class ReaderGroups {
 
     private record Member(String clientId, String address) {}
 
-    public ReaderGroups(List<Group> reading) {
-        for (Group group : reading) {
+    public ReaderGroups(List<GroupSummary> reading) {
+        for (GroupSummary group : reading) {
             for (Group.Member member : group.members()) {
                 // Kafka writes a host as /10.0.0.7, and IPv6 may have brackets.
                 String address = member.host().replaceAll("[/\\[\\]]", "");

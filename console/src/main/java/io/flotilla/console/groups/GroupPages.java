@@ -20,6 +20,7 @@ import io.flotilla.console.web.Router;
 import io.flotilla.console.web.Visit;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -96,17 +97,18 @@ public final class GroupPages {
         });
     }
 
-    /** Describes only the groups of one page, unless the order needs the lag of all. */
+    /** Describes only the groups of one page. An order by lag needs the totals of all. */
     private static Response list(Visit visit) {
         Groups groups = new Groups(visit.client());
         Partial<Listed> all = groups.listAvailable();
         List<Listed> matching = matching(visit, all.items());
-        List<Listed> needed = visit.text("sort").matches("-?lag")
-                ? matching
-                : Paging.of(visit, sorted(visit, matching, Map.of())).items();
-        Map<String, Group> described =
-                groups.describeAvailable(needed).stream().collect(Collectors.toMap(Group::id, Function.identity()));
-        Paging<Listed> page = Paging.of(visit, sorted(visit, matching, described));
+        Map<String, @Nullable Long> lags = new HashMap<>();
+        if (visit.text("sort").matches("-?lag")) {
+            groups.summarizeAvailable(matching).forEach(group -> lags.put(group.id(), group.lag()));
+        }
+        Paging<Listed> page = Paging.of(visit, sorted(visit, matching, lags));
+        Map<String, Group> described = groups.describeAvailable(page.items()).stream()
+                .collect(Collectors.toMap(Group::id, Function.identity()));
         List<Row> rows = page.items().stream()
                 .map(listed -> row(visit, listed, described.get(listed.id())))
                 .toList();
@@ -125,11 +127,8 @@ public final class GroupPages {
     }
 
     /** Groups whose lag is unknown come last in both directions. */
-    private static List<Listed> sorted(Visit visit, List<Listed> groups, Map<String, Group> described) {
-        Function<Listed, @Nullable Long> lag = listed -> {
-            Group group = described.get(listed.id());
-            return group == null ? null : group.lag();
-        };
+    private static List<Listed> sorted(Visit visit, List<Listed> groups, Map<String, @Nullable Long> lags) {
+        Function<Listed, @Nullable Long> lag = listed -> lags.get(listed.id());
         Comparator<Listed> order =
                 switch (visit.text("sort")) {
                     case "lag" -> Comparator.comparing(lag, Comparator.nullsLast(Comparator.naturalOrder()));

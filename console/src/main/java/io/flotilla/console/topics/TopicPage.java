@@ -3,7 +3,7 @@ package io.flotilla.console.topics;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.admin.BrokerConfigs;
-import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.groups.Groups;
 import io.flotilla.client.mirror.MirrorStage;
 import io.flotilla.client.mirror.Mirrors;
@@ -72,7 +72,7 @@ public final class TopicPage {
      * @param groups those with the most lag, up to one page
      * @param complete whether every coordinator answered
      */
-    public record Readers(List<Group> groups, int total, boolean complete) {}
+    public record Readers(List<GroupSummary> groups, int total, boolean complete) {}
 
     public static void addTo(Router router) {
         router.get("/topics/{topic}", TopicPage::show);
@@ -107,7 +107,8 @@ public final class TopicPage {
     }
 
     private static Part<UsagePicture> usage(Visit visit, String topic, Part<Readers> readers) {
-        List<Group> groups = readers.isMissing() ? List.of() : readers.get().groups();
+        List<GroupSummary> groups =
+                readers.isMissing() ? List.of() : readers.get().groups();
         Supplier<UsagePicture> draw = () -> UsagePicture.of(topic, TopicUsers.of(visit.client(), topic), groups);
         return visit.may().loadWithTopic(Operation.DESCRIBE_CONFIGS, topic, () -> visit.memory()
                 .cached("users of " + topic, UsagePicture.class, READERS_MAX_AGE, draw));
@@ -122,8 +123,8 @@ public final class TopicPage {
     }
 
     private static Readers readers(Visit visit, MetadataResponse.Topic topic) {
-        Partial<Group> found = new Groups(visit.client()).reading(topic);
-        List<Group> groups = found.items().stream()
+        Partial<GroupSummary> found = new Groups(visit.client()).reading(topic);
+        List<GroupSummary> groups = found.items().stream()
                 .sorted(Comparator.comparingLong(group -> -Objects.requireNonNullElse(group.lag(), 0L)))
                 .limit(Paging.SIZE)
                 .toList();

@@ -1,7 +1,7 @@
 package io.flotilla.console.topics;
 
 import io.flotilla.client.Amounts;
-import io.flotilla.client.groups.Group;
+import io.flotilla.client.groups.GroupSummary;
 import io.flotilla.client.topics.TopicUser;
 import io.flotilla.client.topics.TopicUsers;
 import io.flotilla.client.usage.ReaderGroups;
@@ -50,7 +50,7 @@ public record UsagePicture(String verdict, String coverage, List<Box> writers, L
         }
     }
 
-    static UsagePicture of(String topic, TopicUsers users, List<Group> groups) {
+    static UsagePicture of(String topic, TopicUsers users, List<GroupSummary> groups) {
         return new UsagePicture(
                 TopicExplanation.verdict(topic, users),
                 users.coverage(),
