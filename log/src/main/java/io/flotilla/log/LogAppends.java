@@ -38,6 +38,7 @@ final class LogAppends {
         LogState state = log.state();
         Run run = new Run(batches.readerIndex());
         long lastConfiguration = lastConfiguration();
+        int rolls = 0;
         try {
             log.requireUsable();
             cursor.wrap(batches);
@@ -47,7 +48,10 @@ final class LogAppends {
                 if (roll || cursor.position() + batch.sizeInBytes() - run.start > MOST_CHUNK_BYTES) {
                     run.queue(batches);
                     if (roll) {
-                        log.roll();
+                        log.closeSegment();
+                        if (++rolls == 1) {
+                            log.takeSnapshot();
+                        }
                     }
                     run = new Run(cursor.position());
                 }
@@ -63,6 +67,10 @@ final class LogAppends {
             }
             if (cursor.position() != batches.writerIndex()) {
                 throw new IllegalStateException("No whole batch at index " + (state.lastIndex() + 1));
+            }
+            if (rolls > 1) {
+                // A snapshot lists every segment, so the later rolls share one.
+                log.takeSnapshot();
             }
         } finally {
             run.queue(batches);

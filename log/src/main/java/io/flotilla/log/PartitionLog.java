@@ -437,8 +437,17 @@ public final class PartitionLog extends LogView {
 
     /** Begins a new segment. */
     void roll() {
+        closeSegment();
+        takeSnapshot();
+    }
+
+    /** Starts the next segment. Until a snapshot follows, recovery replays the closed one. */
+    void closeSegment() {
         Segment old = state().active();
         writer.steps().roll(old, state().roll().baseOffset());
+    }
+
+    void takeSnapshot() {
         snapshots.take(state(), List.of());
     }
 

@@ -254,7 +254,7 @@ class PartitionLogTest {
     void rollsByTimestampsWhereMuchTimeComesAtOnce() throws IOException {
         fixture.open();
         for (long timestamp : new long[] {500, 1499, 20, 1500, 20, 2499, 2500}) {
-            fixture.log.append(Batches.records(Compression.NONE, 10, timestamp), 1, 90_000_000);
+            fixture.log.append(Batches.records(Compression.NONE, 10, timestamp), 1, 2500);
         }
         assertThat(fixture.log.segments()).extracting(SegmentInfo::baseOffset).containsExactly(0L, 3L, 6L);
         fixture.close();

@@ -8,6 +8,9 @@ import org.jspecify.annotations.NullMarked;
 /** When a log closes its active segment. */
 @NullMarked
 public final class RollRule {
+    /** A segment's timestamps may span the age of its newest record divided by this. */
+    private static final int AGE_PER_SPAN = 4;
+
     private RollRule() {}
 
     /**
@@ -20,14 +23,21 @@ public final class RollRule {
                 && !batch.isRaftEntry()
                 && (active.size() + batch.sizeInBytes() > config.segmentBytes()
                         || nowMs - active.firstAppendMs() >= config.segmentMs()
-                        || isMuchYounger(batch, active, config)
+                        || isMuchYounger(batch.latestTimestamp(), active, config, nowMs)
                         || batch.lastOffset() - active.baseOffset() > Integer.MAX_VALUE)
                 && state.endOffset() > active.baseOffset();
     }
 
-    /** Where days come within minutes, as in a copy: in one segment the old would be kept for as long as the new. */
-    private static boolean isMuchYounger(RecordBatch batch, Segment active, LogConfig config) {
-        return active.firstTimestamp() >= 0 && batch.maxTimestamp() - active.firstTimestamp() >= config.segmentMs();
+    /**
+     * A copy gets years of records within minutes, and retention keeps a segment until its newest record expires. The allowed span grows
+     * with the records' age. So a record outlives any retention, even one that is set later, by at most a quarter or {@code segment.ms},
+     * and ten times the history takes only ten more segments.
+     */
+    private static boolean isMuchYounger(long timestamp, Segment active, LogConfig config, long nowMs) {
+        long first = active.firstTimestamp();
+        return first >= 0
+                && timestamp > first
+                && timestamp - first >= Math.max(config.segmentMs(), Math.abs(nowMs - timestamp) / AGE_PER_SPAN);
     }
 
     /** Whether the active segment has records, and its first batch came at least this long ago. */
