@@ -14,8 +14,10 @@ import io.flotilla.wire.message.DescribeLagResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,12 +72,12 @@ class LagTest {
     }
 
     private void join() {
-        join("m");
+        join("g", "m");
     }
 
-    private void join(String member) {
+    private void join(String group, String member) {
         var join = ConsumerGroupHeartbeatRequest.builder()
-                .groupId("g")
+                .groupId(group)
                 .memberId(member)
                 .rebalanceTimeoutMs(10_000)
                 .topicPartitions(List.of())
@@ -84,6 +86,15 @@ class LagTest {
         assertThat(producer.ask(2, join, 1, ConsumerGroupHeartbeatResponse.class)
                         .errorCode())
                 .isZero();
+    }
+
+    private void growTo(int partitions) {
+        var topic = CreatePartitionsRequest.Topic.builder()
+                .name("t")
+                .count(partitions)
+                .assignments(Collections.nCopies(partitions - 1, new CreatePartitionsRequest.Assignment(List.of(4))))
+                .build();
+        producer.ask(1, new CreatePartitionsRequest(List.of(topic), 5_000, false), 2, CreatePartitionsResponse.class);
     }
 
     private void trim(long offset) {
@@ -153,20 +164,33 @@ class LagTest {
     }
 
     @Test
+    void groupsShareOneSearchInAQuietPartition() throws IOException {
+        growTo(16);
+        produceTwo();
+        List<String> groups = IntStream.range(0, 20).mapToObj(i -> "job-" + i).toList();
+        for (String group : groups) {
+            MetricsTest.commit(producer, group, 1, 0);
+            join(group, "m");
+            cluster.run(10);
+        }
+        String requests = "flotilla_request_seconds_count{api=\"MeasureLag\"}";
+        long before = MetricsTest.scrape(cluster, 4).get(requests);
+        var lags = producer.ask(2, new DescribeLagRequest(groups, ""), 0, DescribeLagResponse.class);
+
+        assertThat(lags.partitions()).hasSize(20 * 16);
+        assertThat(MetricsTest.scrape(cluster, 4).get(requests) - before).isEqualTo(2);
+    }
+
+    @Test
     void aPartitionWithoutACommitCountsOnlyNewRecordsAndKeepsThemThroughARebalance() throws IOException {
-        var second = CreatePartitionsRequest.Topic.builder()
-                .name("t")
-                .count(2)
-                .assignments(List.of(new CreatePartitionsRequest.Assignment(List.of(4))))
-                .build();
-        producer.ask(1, new CreatePartitionsRequest(List.of(second), 5_000, false), 2, CreatePartitionsResponse.class);
+        growTo(2);
         produceTwo();
         MetricsTest.commit(producer, "g", 1, 0);
         join();
         assertThat(MetricsTest.scrape(cluster, 2)).containsEntry(RECORDS, 0L);
 
         produceTwo();
-        join("second");
+        join("g", "second");
         assertThat(MetricsTest.scrape(cluster, 2)).containsEntry(RECORDS, 2L);
         assertThat(describe())
                 .extracting(DescribeLagResponse.Partition::records)

@@ -12,8 +12,10 @@ import io.flotilla.wire.message.MeasureLagRequest;
 import io.flotilla.wire.message.MeasureLagResponse;
 import io.flotilla.wire.message.MeasureLagResponse.Lag;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +80,21 @@ public final class LagProbe {
 
         /** Completes on the loop and never fails; the result lacks the positions for which no leader answered. */
         CompletableFuture<Map<Position, Lag>> measure(List<Commit> commits) {
-            return Futures.done().thenComposeAsync(nothing -> measureOnLoop(commits), loop);
+            List<Position> positions = commits.stream().map(Commit::position).toList();
+            return Futures.done()
+                    .thenComposeAsync(nothing -> measureOnLoop(earliestUncommitted(positions)), loop)
+                    .thenComposeAsync(earliest -> measureOnLoop(positions), loop);
+        }
+
+        /** These go first, because in a quiet partition one answer serves every group. */
+        private static Collection<Position> earliestUncommitted(List<Position> positions) {
+            Map<PartitionId, Position> earliest = new LinkedHashMap<>();
+            for (Position position : positions) {
+                if (!position.isCommitted()) {
+                    earliest.merge(position.partition(), position, (a, b) -> a.sinceMs() <= b.sinceMs() ? a : b);
+                }
+            }
+            return earliest.values();
         }
 
         /** Lets later rounds resume this one's searches. Call it on the loop. */
@@ -86,15 +102,15 @@ public final class LagProbe {
             previous = cache;
         }
 
-        private CompletableFuture<Map<Position, Lag>> measureOnLoop(List<Commit> commits) {
+        private CompletableFuture<Map<Position, Lag>> measureOnLoop(Collection<Position> positions) {
             Map<Position, Lag> lags = new HashMap<>();
             Set<Position> open = new LinkedHashSet<>();
-            for (Commit commit : commits) {
-                Lag known = known(commit.position());
+            for (Position position : positions) {
+                Lag known = known(position);
                 if (known == null) {
-                    open.add(commit.position());
+                    open.add(position);
                 } else {
-                    lags.put(commit.position(), known);
+                    lags.put(position, known);
                 }
             }
             SortedMap<Integer, List<Position>> byLeader = byLeader(open);
