@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -81,6 +82,27 @@ class VoterRunbooksTest extends CommandFixture {
         must(2, "topic create without-the-founder -r 1");
         must(2, "produce orders");
         assertThat(must(2, "consume orders --from-beginning --max-messages 2")).hasLineCount(2);
+    }
+
+    @Test
+    void replicatingWaitsForTheMovesInProgress() throws StartException {
+        found(1);
+        must(1, "topic create orders -p 1");
+        startReady(2, 3, 4);
+        stop(4);
+        must(1, "partition move orders-0 --to 4");
+        Await.until("the plan waits", () -> run(1, "cluster replicate") == 0 && out().contains("Wait for the moves"));
+
+        var exitCode = CompletableFuture.supplyAsync(() -> run(1, "cluster replicate --yes --wait"));
+        Await.until("it shows progress", () -> out().contains("of the 1 move in progress"));
+        assertThat(brokers.get(1).image().metadataVoters()).containsExactly(1);
+        startReady(4);
+
+        assertThat(exitCode).succeedsWithin(TIMEOUT);
+        assertThat(exitCode.join()).as(err()).isZero();
+        assertThat(brokers.get(1).image().topic("orders").assignments().get(0).target())
+                .hasSize(3)
+                .startsWith(4);
     }
 
     @Test

@@ -53,6 +53,12 @@ final class ReplicateCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         try (KafkaClient client = parent.connect(cluster)) {
             RedundancyPlan plan = RedundancyPlan.of(client, excluded);
+            while (yes && plan.awaitsMoves()) {
+                out.println("Waiting for the moves in progress to end. Ctrl-C changes nothing.");
+                out.flush();
+                RebalanceCommand.await(new Balancing(client), out);
+                plan = RedundancyPlan.of(client, excluded);
+            }
             if (plan.isEmpty()) {
                 out.println("There is nothing to change.");
             } else {
@@ -79,6 +85,9 @@ final class ReplicateCommand implements Callable<Integer> {
 
     private static void print(RedundancyPlan plan, PrintWriter out) {
         out.println("The plan:");
+        if (plan.awaitsMoves()) {
+            out.println("  Wait for the moves in progress, which may change this plan.");
+        }
         if (!plan.newVoters().isEmpty()) {
             out.println("  Add " + Amounts.brokers(plan.newVoters()) + " to the metadata voters.");
         }

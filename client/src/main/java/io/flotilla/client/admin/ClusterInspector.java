@@ -272,7 +272,7 @@ public final class ClusterInspector {
         int unlisted = Math.max(reports.size(), brief ? unlisted(brokers, partitions) : 0);
         if (unlisted > 0) {
             unread.add((brief ? "at least " : "") + Amounts.count(unlisted, "partition")
-                    + ": their topics were just created or deleted, or the user may not describe them");
+                    + ": they were just created, moved or deleted, or the user may not describe them");
         }
         return List.copyOf(partitions);
     }

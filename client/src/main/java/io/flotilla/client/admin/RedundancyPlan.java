@@ -29,19 +29,22 @@ import org.jspecify.annotations.NullMarked;
  * @param raisesDefault whether {@code default.replication.factor} becomes 3
  * @param moves by topic, the new replicas of the partitions that have too few
  * @param rebalances whether the balancer must spread voters or replicas over the racks
+ * @param awaitsMoves whether the moves in progress must end first, because they may change the partitions that have too few replicas
  */
 @NullMarked
 public record RedundancyPlan(
         List<Integer> newVoters,
         boolean raisesDefault,
         SortedMap<String, SortedMap<TopicPartition, List<Integer>>> moves,
-        boolean rebalances) {
+        boolean rebalances,
+ boolean awaitsMoves) {
     private static final Configs.Change RAISE_DEFAULT =
             new Configs.Change(Map.of("default.replication.factor", Integer.toString(SAFE_COUNT)), List.of());
 
     /** Plans without changing anything. The {@code excluded} topics keep their number of replicas. */
     public static RedundancyPlan of(KafkaClient client, Set<String> excluded) {
-        ClusterState cluster = ClusterInspector.inspectBriefly(client);
+        // A brief report only counts replicas, so one that has just moved looks like a topic that the user may not describe.
+        ClusterState cluster = ClusterInspector.inspect(client);
         Redundancy now = Redundancy.of(cluster)
                 .orElseThrow(
                         () -> ClientException.fatal("no metadata leader answers; `flotilla cluster health` says why"));
@@ -55,11 +58,15 @@ public record RedundancyPlan(
         }
         boolean crowded = now.criticalRack(now.voters()).isPresent()
                 || !now.withCriticalRack().isEmpty();
+        boolean addsReplicas = now.withTooFewReplicas().stream()
+                .map(ClusterState.Partition::name)
+                .anyMatch(name -> !excluded.contains(name.substring(0, name.lastIndexOf('-'))));
         return new RedundancyPlan(
                 chooseVoters(cluster.metadata().replicas(), now.available()),
                 now.lowDefaultFactor().isPresent(),
                 planMoves(client.retrying(() -> client.metadata(null, false)), now, excluded),
-                crowded && now.rackCount() >= SAFE_COUNT);
+                crowded && now.rackCount() >= SAFE_COUNT,
+ addsReplicas && cluster.balance().orElseThrow().moveCount() > 0);
     }
 
     private static List<Integer> chooseVoters(List<Integer> current, SortedMap<Integer, String> racks) {
@@ -100,7 +107,7 @@ public record RedundancyPlan(
     }
 
     public boolean isEmpty() {
-        return newVoters.isEmpty() && !raisesDefault && moves.isEmpty() && !rebalances;
+        return newVoters.isEmpty() && !raisesDefault && moves.isEmpty() && !rebalances && !awaitsMoves;
     }
 
     /** Starts the changes. The moves go on in the background. */
