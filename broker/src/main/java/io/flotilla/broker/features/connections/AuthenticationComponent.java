@@ -91,11 +91,9 @@ public final class AuthenticationComponent implements Component {
         }
     }
 
-    /** At format version 1 the broker must become ready, or the brokers that version 2 waits for might never start. */
     @Override
     public @Nullable String readinessProblem() {
-        MetadataImage image = parts.metadata().image();
-        return initialUsers.arePending(image) && image.features().allows(FormatGate.SCRAM_USERS)
+        return initialUsers.delayReadiness(parts.metadata().image())
                 ? "The first users do not exist yet; the metadata leader creates them if it has sasl.scram.initial.users too"
                 : null;
     }

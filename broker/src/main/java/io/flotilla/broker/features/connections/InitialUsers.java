@@ -32,10 +32,16 @@ final class InitialUsers {
     private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.InitialUsers");
     private static final long POLL_MS = 100;
 
+    /** A metadata leader that has the property needs far less time. */
+    private static final long MAX_WAIT_MS = 10_000;
+
     private final BrokerParts parts;
     private final MetadataLeader leader;
     private final PeriodicTask task;
     private volatile Map<String, Secret> passwords = Map.of();
+
+    /** How long this registered broker has waited for another metadata leader to create the users. Written on the metadata loop. */
+    private volatile long waitedMs;
 
     InitialUsers(BrokerParts parts, MetadataLeader leader) {
         this.parts = parts;
@@ -69,6 +75,14 @@ final class InitialUsers {
         return !passwords.isEmpty() && !image.scramUsers().isInitialized();
     }
 
+    /**
+     * Whether the broker should wait for the users before it is ready. At format version 1 it must not, or the brokers that version 2
+     * waits for might never start. The wait is limited because in a rolling restart the metadata leader may get the property last.
+     */
+    boolean delayReadiness(MetadataImage image) {
+        return arePending(image) && image.features().allows(FormatGate.SCRAM_USERS) && waitedMs < MAX_WAIT_MS;
+    }
+
     private Map<String, Secret> read(String file) throws IOException {
         String where = SaslProperties.INITIAL_USERS_FILE + ": " + file;
         try {
@@ -97,8 +111,19 @@ final class InitialUsers {
                         }
                         return failure == null;
                     });
+        } else if (delayReadiness(image) && image.isRegistered(parts.config().nodeId(), parts.incarnation())) {
+            countWait();
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    private void countWait() {
+        long waited = waitedMs + POLL_MS;
+        waitedMs = waited;
+        if (waited >= MAX_WAIT_MS) {
+            LOG.warn("The first users do not exist yet, so SCRAM logins fail. The metadata leader creates them once it has"
+                    + " sasl.scram.initial.users too; set it on all brokers, and continue the rolling restart");
+        }
     }
 
     private AlterUserScramCredentialsRequest derive() {
