@@ -146,11 +146,15 @@ final class BrokerRegistration {
 
     /** Gives a new broker replicas of the internal topics that were created while the cluster had too few brokers. */
     private List<MachineRecord> replicasOfInternalTopics(int newcomer) {
+        List<Integer> brokers = new ArrayList<>(List.of(newcomer));
+        state.brokers.keySet().stream()
+                .filter(broker -> !state.balance.isLeaving(broker) && !liveness.hasFailed(broker))
+                .forEach(brokers::add);
         List<MachineRecord> records = new ArrayList<>();
         for (InternalTopic internal : defaults.internalTopics()) {
             TopicInfo topic = state.topicsByName.get(internal.name());
             if (topic != null && !internal.strictReplication()) {
-                records.addAll(new Reassignments(state).addReplicas(topic, newcomer, internal.replicationFactor()));
+                records.addAll(new Reassignments(state).addReplicas(topic, brokers, internal.replicationFactor()));
             }
         }
         return records;

@@ -7,6 +7,7 @@ import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -172,15 +173,19 @@ final class Reassignments {
         return records;
     }
 
-    /** Gives each partition of a topic that has fewer replicas than this one on a broker that is about to register. */
-    List<MachineRecord> addReplicas(TopicInfo topic, int broker, int factor) {
+    /** Raises the partitions of an internal topic toward {@code factor}, with replicas on the first of these brokers that have none. */
+    List<MachineRecord> addReplicas(TopicInfo topic, List<Integer> brokers, int factor) {
         for (int partition = 0; partition < topic.partitions(); partition++) {
             Assignment now = topic.assignments().get(partition);
             List<Integer> target = new ArrayList<>(now.target());
-            int count = target.size() + 1;
-            if (count <= factor && !target.contains(broker)) {
+            List<Integer> candidates = Assignment.without(brokers, target);
+            int missing = InternalTopic.factorFor(factor, target.size() + candidates.size()) - target.size();
+            for (int broker : candidates.subList(0, Math.max(0, missing))) {
+                int count = target.size() + 1;
                 // It is preferred as leader by its share of them.
                 target.add(partition % count == count - 1 ? 0 : count - 1, broker);
+            }
+            if (missing > 0) {
                 put(topic, partition, now, now.origin(), target);
             }
         }

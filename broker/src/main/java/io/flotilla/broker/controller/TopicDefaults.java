@@ -31,7 +31,7 @@ final class TopicDefaults {
         return internal(topic)
                 .map(own -> own.strictReplication()
                         ? own.replicationFactor()
-                        : Math.min(own.replicationFactor(), expectedBrokers()))
+                        : InternalTopic.factorFor(own.replicationFactor(), expectedBrokers()))
                 .or(() -> new ConfigLayers(
                                 state.brokerConfigs(config.nodeId()), state.clusterConfigs, config.explicit())
                         .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR))

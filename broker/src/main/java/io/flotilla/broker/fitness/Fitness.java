@@ -101,6 +101,11 @@ public final class Fitness implements Liveness {
     }
 
     @Override
+    public boolean hasFailed(int brokerId) {
+        return heartbeats.hasFailed(brokerId) && !isAlive(brokerId);
+    }
+
+    @Override
     public boolean isAlive(int brokerId, long incarnation) {
         return heartbeats.isAlive(brokerId)
                 ? heartbeats.isAlive(brokerId, incarnation)

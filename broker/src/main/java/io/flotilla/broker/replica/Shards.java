@@ -66,6 +66,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final PeriodicTask heartbeats;
     private final List<Shard> shards = new ArrayList<>();
     private final Set<Integer> alive = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> everAlive = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Long> incarnations = new ConcurrentHashMap<>();
     private final LeaderAnnouncer announcer;
     private final LogThrottle logThrottle;
@@ -263,6 +264,11 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         return isAlive(brokerId) && incarnations.getOrDefault(brokerId, -1L) == incarnation;
     }
 
+    @Override
+    public boolean hasFailed(int brokerId) {
+        return everAlive.contains(brokerId) && !isAlive(brokerId);
+    }
+
     /** For each other broker heard of, the milliseconds since it was known to have received something; -1: never. */
     public CompletableFuture<SortedMap<Integer, Long>> silences() {
         return CompletableFuture.supplyAsync(() -> monitor.silences(nowMs()), monitorLoop);
@@ -308,6 +314,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     public void nodeUp(int node) {
         LOG.info("Broker {} is alive", node);
         alive.add(node);
+        everAlive.add(node);
         shards.forEach(shard -> shard.loop().execute(() -> shard.host().nodeUp(node)));
         announcer.repeatTo(node);
     }

@@ -1,5 +1,6 @@
 package io.flotilla.registry.log;
 
+import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.component.BrokerCore;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -78,7 +79,7 @@ public final class ClusterTopic implements Topic {
 
     @Override
     public CompletableFuture<Void> create() {
-        int factor = Math.min(replicationFactor, core.image().brokers().size());
+        int factor = InternalTopic.factorFor(replicationFactor, core.image().brokers().size());
         CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
                 .name(TopicNames.SCHEMAS)
                 .numPartitions(1)

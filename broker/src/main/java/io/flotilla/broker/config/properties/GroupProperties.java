@@ -21,7 +21,7 @@ public final class GroupProperties {
             .byDefault("3")
             .doc(
                     "Replicas of each partition of `__consumer_offsets`. Counts when the topic is created. While nobody"
-                            + " sets it, they may be fewer until there are as many brokers: those that join later get the rest.");
+                            + " sets it, a smaller cluster starts with one, and gets three when a third broker joins.");
 
     public static final Property<Integer> OFFSETS_SEGMENT_BYTES = SECTION.integer("offsets.topic.segment.bytes")
             .range(16_384, INT_MAX)

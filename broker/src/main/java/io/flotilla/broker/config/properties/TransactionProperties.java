@@ -52,7 +52,7 @@ public final class TransactionProperties {
             .byDefault("3")
             .doc(
                     "Replicas of each partition of `__transaction_state`. Applies when the topic is created. If unset, a smaller"
-                            + " cluster starts with fewer, and brokers that join later get the rest.");
+                            + " cluster starts with one, and gets three when a third broker joins.");
 
     public static final Property<Integer> SEGMENT_BYTES = SECTION.integer("transaction.state.log.segment.bytes")
             .range(16_384, Integer.MAX_VALUE)

@@ -7,4 +7,9 @@ public interface Liveness {
 
     /** True when the process that is heard from under this node id has this incarnation. */
     boolean isAlive(int brokerId, long incarnation);
+
+    /** True when a broker's heartbeats have stopped. A broker that has only just joined is neither alive nor failed. */
+    default boolean hasFailed(int brokerId) {
+        return !isAlive(brokerId);
+    }
 }
