@@ -17,6 +17,9 @@ request
     run        int64
     count      int64
   addresses    []string tag 5 # with stamps: the caller's advertised listeners, as host:port. Empty up to release 0.5.0
+  voters       []Voter tag 6 # with stamps: the caller's controller.quorum.voters, unless it may be a copy. Empty up to release 0.6.0
+    nodeId     int32
+    address    string        # host:port
   foundingId   string? = null tag 40   # see ClusterIdRecord; compared only if both brokers have one
 
 response

@@ -10,6 +10,7 @@ import io.flotilla.sim.cluster.SlowHardware;
 import io.flotilla.sim.faults.CopiedDirectories;
 import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.faults.FaultDriver;
+import io.flotilla.sim.faults.NewAddresses;
 import io.flotilla.sim.faults.TornHoles;
 import io.flotilla.sim.faults.UnhealedFault;
 import io.flotilla.sim.faults.WrongClock;
@@ -232,6 +233,9 @@ final class Simulation {
         faults.start();
         if (options.faults().contains(Fault.RESTART) && CopiedDirectories.strikesIn(options.seed())) {
             CopiedDirectories.plan(world, cluster, options.seed());
+        }
+        if (options.faults().contains(Fault.KILL) && NewAddresses.strikesIn(options.seed())) {
+            NewAddresses.plan(network, cluster, options.seed(), options.seconds());
         }
         if (options.faults().contains(Fault.CLOCK)
                 && (options.always().contains(Fault.CLOCK) || WrongClock.strikesIn(options.seed()))) {

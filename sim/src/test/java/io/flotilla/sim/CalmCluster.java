@@ -116,6 +116,11 @@ final class CalmCluster {
         return added;
     }
 
+    /** Gives a stopped broker an empty disk and its first properties. */
+    void replace(int id) {
+        brokers.set(id - 1, newBroker(id, VOTERS));
+    }
+
     /** Starts a stopped broker with another {@code controller.quorum.voters}. */
     void restart(int id, String voters) {
         SimBroker next = newBroker(id, voters);
@@ -126,7 +131,12 @@ final class CalmCluster {
 
     /** Starts a copy of a stopped broker in another subnet, where no voter answers. It can reach this cluster. */
     SimBroker startCopy(int id) {
-        SimBroker copy = newBroker(Subnet.STANDBY, id, VOTERS.replace("10.0.0.", "10.0.2."));
+        return startCopy(id, VOTERS.replace("10.0.0.", "10.0.2."));
+    }
+
+    /** Starts a copy of a broker's disk in another subnet, with this {@code controller.quorum.voters}. */
+    SimBroker startCopy(int id, String voters) {
+        SimBroker copy = newBroker(Subnet.STANDBY, id, voters);
         copy.disk().restore(broker(id).disk().snapshot());
         copy.start();
         return copy;

@@ -198,6 +198,7 @@ public final class BrokerParts {
                 config.listeners().advertised().stream()
                         .map(endpoint -> endpoint.address())
                         .toList(),
+                config.voters(),
                 () -> cluster,
                 Feature.FORMAT.highest(),
                 this::formatVersion,

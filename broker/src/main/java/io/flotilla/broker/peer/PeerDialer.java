@@ -22,10 +22,19 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record PeerDialer(
-        PeerIdentity identity, PeerSecurity security, int nodeId, InetSocketAddress address, Environment environment) {
+        PeerIdentity identity,
+        PeerSecurity security,
+        VoterAnnouncement announcement,
+        int nodeId,
+        InetSocketAddress address,
+        Environment environment) {
     /** The other broker in log lines. */
     String name() {
         return "broker " + nodeId + " at " + address.getHostString() + ":" + address.getPort();
+    }
+
+    PeerDialer at(InetSocketAddress other) {
+        return new PeerDialer(identity, security, announcement, nodeId, other, environment);
     }
 
     void dial(EventLoop loop, ConnectionHandler handler) {
@@ -59,6 +68,7 @@ record PeerDialer(
     /** Adds this broker's stamps to a handshake, and the addresses by which the other broker tells it from a copy. */
     void addStamps(PeerHelloRequest.Builder hello) {
         hello.stamps(stamps())
+                .voters(announcement.voters())
                 .addresses(identity.addresses().stream().map(HostPort::toString).toList());
     }
 

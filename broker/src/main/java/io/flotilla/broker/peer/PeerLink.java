@@ -18,7 +18,6 @@ import io.flotilla.wire.message.PeerHelloRequest;
 import io.flotilla.wire.message.PeerHelloResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
@@ -50,10 +49,8 @@ final class PeerLink implements ConnectionHandler {
     static final int MAX_FRAME_BYTES = 1 << 30;
 
     private final PeerIdentity identity;
-    private final PeerDialer dialer;
+    private final PeerRoute route;
     private final int nodeId;
-    /** The other broker in log lines: its node id and address. */
-    private final String name;
 
     private final EventLoop loop;
     private final RandomGenerator random;
@@ -92,28 +89,18 @@ final class PeerLink implements ConnectionHandler {
     /** The link was up, broke, and the listener was not told of a refusal since. */
     private boolean broken;
 
-    private String lastFailure = "";
-
-    PeerLink(
-            PeerIdentity identity,
-            PeerSecurity security,
-            int nodeId,
-            InetSocketAddress address,
-            Environment environment,
-            Peers.Listener listener,
-            Runnable closeRelay,
-            LongConsumer reached) {
+    PeerLink(PeerDialer dialer, Peers.Listener listener, Runnable closeRelay, LongConsumer reached) {
         this.reached = reached;
         this.closeRelay = closeRelay;
-        this.identity = identity;
-        this.dialer = new PeerDialer(identity, security, nodeId, address, environment);
-        this.nodeId = nodeId;
-        this.name = dialer.name();
+        this.identity = dialer.identity();
+        this.route = new PeerRoute(dialer);
+        this.nodeId = dialer.nodeId();
+        Environment environment = dialer.environment();
         this.loop =
                 environment.scheduler().loop(nodeId % environment.scheduler().loops());
         this.random = environment.random().newGenerator();
         this.listener = listener;
-        this.calls = new PeerCalls(name, loop, environment.allocator());
+        this.calls = new PeerCalls(dialer.name(), loop, environment.allocator());
     }
 
     /** A request frame to another broker; takes over the buffers in the request. */
@@ -121,8 +108,8 @@ final class PeerLink implements ConnectionHandler {
         return FrameEncoder.request(allocator, request, version, correlationId, null);
     }
 
-    InetSocketAddress address() {
-        return dialer.address();
+    PeerRoute route() {
+        return route;
     }
 
     boolean isUp() {
@@ -182,7 +169,7 @@ final class PeerLink implements ConnectionHandler {
     /** Repeats the handshake now, so that the other broker gets this one's newest stamps. */
     void publishStamps() {
         loop.execute(() -> {
-            if (up != null && !dialer.stamps().isEmpty()) {
+            if (up != null && !route.dialer().stamps().isEmpty()) {
                 cancelTimer();
                 greet();
             }
@@ -206,7 +193,7 @@ final class PeerLink implements ConnectionHandler {
     public void opened(Connection opened) {
         dialing = false;
         connection = opened;
-        login = dialer.newLogin(opened);
+        login = route.dialer().newLogin(opened);
         if (stopped) {
             opened.close();
         } else {
@@ -219,7 +206,7 @@ final class PeerLink implements ConnectionHandler {
         try {
             calls.answered(frame);
         } catch (MalformedMessageException e) {
-            LOG.warn("Closing the link to {}: a malformed response: {}", name, e.getMessage());
+            LOG.warn("Closing the link to {}: a malformed response: {}", name(), e.getMessage());
             connection.close();
         } finally {
             frame.release();
@@ -243,10 +230,14 @@ final class PeerLink implements ConnectionHandler {
         }
         if (broken && why.cause() == Closed.Cause.REFUSED) {
             broken = false;
-            LOG.info("The process of {} is gone: nothing listens there", name);
+            LOG.info("The process of {} is gone: nothing listens there", name());
             listener.disconnected(nodeId, true);
         } else if (why.cause() != Closed.Cause.LOCAL) {
-            complain("No link to " + name + ": " + why.detail());
+            route.complain("No link to " + name() + ": " + why.detail());
+        }
+        if (route.failOver()) {
+            // A refusal at another address says nothing about the process that this link led to.
+            broken = false;
         }
         dialAfterPause();
     }
@@ -261,7 +252,7 @@ final class PeerLink implements ConnectionHandler {
         }
         if (wasUp) {
             broken = true;
-            LOG.info("Link to {} is down: {}", name, reason);
+            LOG.info("Link to {} is down: {}", name(), reason);
             listener.disconnected(nodeId, false);
         }
         return wasUp;
@@ -272,7 +263,7 @@ final class PeerLink implements ConnectionHandler {
         if (!stopped && !dialing && connection == null) {
             timer = null;
             dialing = true;
-            dialer.dial(loop, this);
+            route.dialer().dial(loop, this);
         }
     }
 
@@ -287,9 +278,9 @@ final class PeerLink implements ConnectionHandler {
     private void greet() {
         Connection greeted = connection;
         long askedNanos = identity.clock().nanoTime();
-        PeerHelloRequest.Builder hello = dialer.hello(login);
+        PeerHelloRequest.Builder hello = route.dialer().hello(login);
         if (lanes != null) {
-            dialer.addStamps(hello);
+            route.dialer().addStamps(hello);
         }
         calls.<PeerHelloResponse>start(
                         () -> greeted, ApiKey.PEER_HELLO, (short) 0, hello.build(), PeerReception.SILENCE_MS)
@@ -301,28 +292,33 @@ final class PeerLink implements ConnectionHandler {
     }
 
     private void greetingEnded(PeerHelloResponse answer, Throwable failure, long askedNanos) {
+        if (failure == null) {
+            boolean duplicate =
+                    answer.errorCode() == ErrorCode.DUPLICATE_BROKER_REGISTRATION.code() && answer.nodeId() == nodeId;
+            route.dialer().announcement().answered(nodeId, duplicate);
+        }
         if (failure != null) {
-            complain("Closing the link to " + name + ": no answer to the handshake");
+            route.complain("Closing the link to " + name() + ": no answer to the handshake");
             connection.close();
         } else if (answer.errorCode() != ErrorCode.NONE.code()) {
             backoff.skipToMax();
-            complain("Refused by " + name + ": " + answer.errorMessage());
+            route.complain("Refused by " + name() + ": " + answer.errorMessage());
             listener.rejected(nodeId, answer.errorMessage());
             connection.close();
         } else if (login.onResponse(answer, identity.nodeId(), nodeId) == PeerLogin.State.PENDING) {
             greet();
         } else if (login.state() == PeerLogin.State.FAILED) {
             backoff.skipToMax();
-            complain("No link to " + name + ", which did not prove that it is a broker: " + login.failure());
+            route.complain("No link to " + name() + ", which did not prove that it is a broker: " + login.failure());
             connection.close();
         } else if (isTooOld(answer.highestFormat())) {
             // Its own link to this broker stays up, so its registration gets a refusal that says why.
             backoff.skipToMax();
-            complain("No link to " + name + ": it reads only format version " + answer.highestFormat()
+            route.complain("No link to " + name() + ": it reads only format version " + answer.highestFormat()
                     + ", and the cluster uses " + identity.clusterFormat().getAsInt()
                     + "; install a newer release there");
             connection.close();
-        } else if (!dialer.checkStamps(answer)) {
+        } else if (!route.dialer().checkStamps(answer)) {
             connection.close();
         } else {
             peerFormat = answer.highestFormat();
@@ -332,7 +328,7 @@ final class PeerLink implements ConnectionHandler {
             if (lanes == null) {
                 incarnation = answer.incarnation();
                 reached.accept(incarnation);
-                lanes = new PeerLanes(dialer, loop, connection, this::established, this::laneEnded);
+                lanes = new PeerLanes(route.dialer(), loop, connection, this::established, this::laneEnded);
                 lanes.open(answer);
             }
         }
@@ -364,8 +360,7 @@ final class PeerLink implements ConnectionHandler {
         up = lanes;
         broken = false;
         backoff.reset();
-        lastFailure = "";
-        LOG.info("Link to {} is up", name);
+        route.established();
         listener.connected(nodeId, incarnation);
         publishStamps();
     }
@@ -377,11 +372,8 @@ final class PeerLink implements ConnectionHandler {
         }
     }
 
-    /** Logs a failure once, however often it repeats. */
-    private void complain(String failure) {
-        if (!failure.equals(lastFailure)) {
-            LOG.warn("{}", failure);
-            lastFailure = failure;
-        }
+    /** The other broker in log lines: its node id and address. */
+    private String name() {
+        return route.dialer().name();
     }
 }

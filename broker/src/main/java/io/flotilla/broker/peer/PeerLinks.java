@@ -9,6 +9,7 @@ import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.frame.HostPort;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.PeerHelloRequest;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.Collections;
@@ -34,6 +35,7 @@ public final class PeerLinks implements Peers {
     private final LogThrottle logThrottle;
     private final PeerReception reception;
     private final PeerRelays relays;
+    private final VoterAnnouncement announcement;
     /** Where links are made and dropped. */
     private final EventLoop home;
 
@@ -52,6 +54,7 @@ public final class PeerLinks implements Peers {
         this.reception = new PeerReception(
                 identity, environment.clock(), this::greeted, this::dialedAddress, environment.network()::maxLanes);
         this.relays = new PeerRelays(identity.nodeId(), this, reception);
+        this.announcement = new VoterAnnouncement(identity, environment.clock());
         this.home = environment.scheduler().loop(0);
         metrics.peersConnected.follow(
                 () -> links.values().stream().filter(PeerLink::isUp).count());
@@ -194,17 +197,13 @@ public final class PeerLinks implements Peers {
         SortedMap<Integer, PeerLink> after = new TreeMap<>();
         wanted.forEach((nodeId, address) -> {
             PeerLink link = before.get(nodeId);
-            boolean keep = link != null && link.address().equals(address);
+            boolean keep = link != null && link.route().configuredAddress().equals(address);
             after.put(
                     nodeId,
                     keep
                             ? link
                             : new PeerLink(
-                                    identity,
-                                    security,
-                                    nodeId,
-                                    address,
-                                    environment,
+                                    new PeerDialer(identity, security, announcement, nodeId, address, environment),
                                     listener,
                                     () -> relays.close(nodeId),
                                     incarnation -> reception.reached(nodeId, incarnation)));
@@ -224,14 +223,15 @@ public final class PeerLinks implements Peers {
 
     private Optional<HostPort> dialedAddress(int nodeId) {
         return Optional.ofNullable(links.get(nodeId))
-                .map(link -> new HostPort(
-                        link.address().getHostString(), link.address().getPort()));
+                .map(link -> link.route().dialer().address())
+                .map(address -> new HostPort(address.getHostString(), address.getPort()));
     }
 
-    private void greeted(int nodeId, long incarnation) {
-        PeerLink link = links.get(nodeId);
+    private void greeted(PeerHelloRequest hello) {
+        PeerLink link = links.get(hello.nodeId());
         if (link != null) {
-            link.greeted(incarnation);
+            announcement.addressOf(hello, this::dialedAddress).ifPresent(link.route()::announce);
+            link.greeted(hello.incarnation());
         }
     }
 }

@@ -81,7 +81,7 @@ final class PeerReception {
 
     /** Told of every accepted greeting. */
     interface Greeted {
-        void greeted(int nodeId, long incarnation);
+        void greeted(PeerHelloRequest hello);
     }
 
     /** What comes of a greeting. */
@@ -155,7 +155,7 @@ final class PeerReception {
             callersCluster = hello.clusterId();
         }
         takeStamps(guest, hello);
-        greeted.greeted(guest.nodeId, guest.incarnation);
+        greeted.greeted(hello);
         return new Accepted(guest);
     }
 

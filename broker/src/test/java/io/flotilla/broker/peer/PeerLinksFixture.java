@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -83,6 +84,7 @@ abstract class PeerLinksFixture {
                     nodeId,
                     incarnation,
                     List.of(),
+                    Map.of(),
                     () -> new ClusterIdentity(clusterId, null),
                     highestFormat,
                     () -> clusterFormat,

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -69,6 +70,7 @@ class PeerLinksOverSocketsTest {
                             nodeId,
                             nodeId * 11L,
                             List.of(),
+                            Map.of(),
                             () -> new ClusterIdentity(null, null),
                             1,
                             () -> 1,

@@ -37,13 +37,14 @@ public record RedundancyPlan(
         boolean raisesDefault,
         SortedMap<String, SortedMap<TopicPartition, List<Integer>>> moves,
         boolean rebalances,
- boolean awaitsMoves) {
+        boolean awaitsMoves) {
     private static final Configs.Change RAISE_DEFAULT =
             new Configs.Change(Map.of("default.replication.factor", Integer.toString(SAFE_COUNT)), List.of());
 
     /** Plans without changing anything. The {@code excluded} topics keep their number of replicas. */
     public static RedundancyPlan of(KafkaClient client, Set<String> excluded) {
-        // A brief report only counts replicas, so one that has just moved looks like a topic that the user may not describe.
+        // A brief report only counts replicas, so one that has just moved looks like a topic that the user may not
+        // describe.
         ClusterState cluster = ClusterInspector.inspect(client);
         Redundancy now = Redundancy.of(cluster)
                 .orElseThrow(
@@ -66,7 +67,7 @@ public record RedundancyPlan(
                 now.lowDefaultFactor().isPresent(),
                 planMoves(client.retrying(() -> client.metadata(null, false)), now, excluded),
                 crowded && now.rackCount() >= SAFE_COUNT,
- addsReplicas && cluster.balance().orElseThrow().moveCount() > 0);
+                addsReplicas && cluster.balance().orElseThrow().moveCount() > 0);
     }
 
     private static List<Integer> chooseVoters(List<Integer> current, SortedMap<Integer, String> racks) {

@@ -8,6 +8,7 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Rules;
 import io.flotilla.log.dir.LogDirectory;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -20,11 +21,12 @@ public final class SimBroker {
     private final int id;
     private final SimWorld world;
     private final SimNetwork network;
-    private final BrokerConfig config;
+    private final Map<String, String> properties;
     private final Metrics metrics;
     private final SimDisk disk;
     private final int loops;
     private final Variant variant;
+    private BrokerConfig config;
     private SimObjectStore objectStore;
     private SimProcess process;
     private Broker broker;
@@ -72,6 +74,7 @@ public final class SimBroker {
         this.metrics = metrics;
         this.loops = loops;
         this.variant = variant;
+        this.properties = new TreeMap<>(properties);
         this.config = BrokerConfig.of(properties);
         this.disk = new SimDisk(world, config.logDirs());
         if (variant.onWindows()) {
@@ -170,6 +173,12 @@ public final class SimBroker {
     public void onDecommission(BooleanSupplier isDecommissioned, Runnable then) {
         decommissioned = isDecommissioned;
         afterDecommission = then;
+    }
+
+    /** Replaces an address in all properties, from the next start on. */
+    public void replaceAddress(String old, String address) {
+        properties.replaceAll((name, value) -> value.replace(old + ":", address + ":"));
+        config = BrokerConfig.of(properties);
     }
 
     /** The store of tiered storage, from the next start on. */

@@ -161,7 +161,8 @@ public final class SimClient {
 
         Link(int broker) {
             this.broker = broker;
-            InetSocketAddress address = InetSocketAddress.createUnresolved(brokers.host(broker), BROKER_PORT);
+            InetSocketAddress address =
+                    InetSocketAddress.createUnresolved(simNetwork.addressOf(brokers.host(broker)), BROKER_PORT);
             network.connect(address, MAX_FRAME_BYTES, loop, this);
         }
 

@@ -49,6 +49,12 @@ public final class SimNetwork {
     /** By way, {@code from>to}. Other ways have no distance and no limit. */
     private final Map<String, Link> links = new HashMap<>();
 
+    /** By address, the host that has it now. Faults and links name a host by its first address, which needs no entry. */
+    private final Map<String, String> hosts = new HashMap<>();
+
+    /** The reverse of {@link #hosts}. */
+    private final Map<String, String> addresses = new HashMap<>();
+
     private record Link(long oneWayNanos, Bandwidth bandwidth) {}
 
     private record Acceptor(SimProcess process, Supplier<ConnectionHandler> handlers) {}
@@ -75,6 +81,23 @@ public final class SimNetwork {
     }
 
     // ---- what faults do
+
+    /** Gives a host an unused address, and returns its old one. Dials to that time out if {@code dark}, and are refused otherwise. */
+    public String readdress(String host, String address, boolean dark) {
+        String old = addressOf(host);
+        String nobody = "nobody at " + old;
+        hosts.put(old, nobody);
+        if (dark) {
+            this.dark.add(nobody);
+        }
+        hosts.put(address, host);
+        addresses.put(host, address);
+        return old;
+    }
+
+    String addressOf(String host) {
+        return addresses.getOrDefault(host, host);
+    }
 
     public void setDelays(long base, int oneIn, long late) {
         baseDelay = base;
@@ -249,7 +272,7 @@ public final class SimNetwork {
 
     private void connect(
             SimProcess process, String host, InetSocketAddress address, SimLoop loop, ConnectionHandler handler) {
-        String target = address.getHostString();
+        String target = hosts.getOrDefault(address.getHostString(), address.getHostString());
         world.after(delay() + 2 * distance(host, target), () -> {
             if (!process.isAlive()) {
                 return;

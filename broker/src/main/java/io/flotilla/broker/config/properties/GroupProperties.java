@@ -19,9 +19,8 @@ public final class GroupProperties {
                     "offsets.topic.replication.factor")
             .range(1, 15)
             .byDefault("3")
-            .doc(
-                    "Replicas of each partition of `__consumer_offsets`. Counts when the topic is created. While nobody"
-                            + " sets it, a smaller cluster starts with one, and gets three when a third broker joins.");
+            .doc("Replicas of each partition of `__consumer_offsets`. Counts when the topic is created. While nobody"
+                    + " sets it, a smaller cluster starts with one, and gets three when a third broker joins.");
 
     public static final Property<Integer> OFFSETS_SEGMENT_BYTES = SECTION.integer("offsets.topic.segment.bytes")
             .range(16_384, INT_MAX)

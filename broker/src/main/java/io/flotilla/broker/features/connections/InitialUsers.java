@@ -121,8 +121,9 @@ final class InitialUsers {
         long waited = waitedMs + POLL_MS;
         waitedMs = waited;
         if (waited >= MAX_WAIT_MS) {
-            LOG.warn("The first users do not exist yet, so SCRAM logins fail. The metadata leader creates them once it has"
-                    + " sasl.scram.initial.users too; set it on all brokers, and continue the rolling restart");
+            LOG.warn(
+                    "The first users do not exist yet, so SCRAM logins fail. The metadata leader creates them once it has"
+                            + " sasl.scram.initial.users too; set it on all brokers, and continue the rolling restart");
         }
     }
 
