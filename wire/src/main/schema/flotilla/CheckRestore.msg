@@ -18,6 +18,7 @@ response
   originTopicId      uuid
   added              int64         # since that restore
   addedAtOrigin      int64         # likewise; this topic lacks them
+  progress           string tag 30 # as in RestoreTopic
 
 # Finds what would be unsafe about restoring these topics together. Changes nothing.
 api 32141 CheckRestore versions 0 flexible 0+ forCommands onController

@@ -26,3 +26,4 @@ response
     problems         []string      # name missing objects; once a copied partition has a leader, corrupt ones too
     warnings         []string      # name other offsets that it lacks
   limitsRetention    bool tag 0    # the request set a retention; releases up to 0.5.0 ignore it
+  progress           string tag 30 # as in RestoreTopic

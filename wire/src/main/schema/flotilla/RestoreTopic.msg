@@ -34,3 +34,4 @@ response
     skipped          int64 tag 2   # how many more it should, which were deleted
   offsetProblems     []string tag 10  # saved offsets that cannot be read
   omitsGroups        bool  tag 21  # it leaves out the offsets of groups that the sender may not read
+  progress           string tag 30 # with REQUEST_TIMED_OUT: the work continues, and the same request gets its result

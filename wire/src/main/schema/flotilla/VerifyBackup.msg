@@ -11,3 +11,4 @@ response
   endOffset        int64           # where a restore would end
   bytes            int64           # of the batches checked
   problems         []string        # name missing and corrupt objects
+  progress         string tag 30   # as in RestoreTopic

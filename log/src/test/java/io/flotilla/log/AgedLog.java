@@ -30,7 +30,9 @@ public record AgedLog(PartitionLog log, Runnable runTasks, long firstMs) {
     /** Each transaction takes two offsets: a record and the marker. */
     public void abort(int transactions) {
         repeat(transactions, () -> {
-            append(new RecordBatchBuilder(ALLOCATOR).producer(PRODUCER_ID, (short) 0, 0).transactional());
+            append(new RecordBatchBuilder(ALLOCATOR)
+                    .producer(PRODUCER_ID, (short) 0, 0)
+                    .transactional());
             append(new TransactionMarker(PRODUCER_ID, (short) 0, false, 0).toBatch(ALLOCATOR, nowMs()));
         });
     }

@@ -33,7 +33,9 @@ class AgedLogTest {
         Cost old = measure(history, 10 * count);
 
         assertThat(old.start()).as("start").isLessThan(2 * young.start());
-        assertThat(old.seek()).as("seek by time, within one interval of the index").isLessThan(64);
+        assertThat(old.seek())
+                .as("seek by time, within one interval of the index")
+                .isLessThan(64);
         assertThat(old.deletion()).as("deletion").isLessThan(2 * young.deletion());
         assertThat(old.copy()).as("copy").isLessThanOrEqualTo(10 * young.copy());
     }
@@ -49,7 +51,8 @@ class AgedLogTest {
         leader.tasks.runAll();
         long start = operations.getAndSet(0);
 
-        assertThat(leader.await(leader.log.findByTimestamp(leader.now + end / 2, end)).offset())
+        assertThat(leader.await(leader.log.findByTimestamp(leader.now + end / 2, end))
+                        .offset())
                 .isEqualTo(end / 2);
         long seek = operations.getAndSet(0);
 

@@ -8,6 +8,7 @@ import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,10 @@ public record RemoteCalls(EventLoop loop, @Nullable StoreCalls store) {
             }
             throw new CompletionException(failure);
         });
+    }
+
+    RemoteCalls on(Executor threads) {
+        return new RemoteCalls(loop, store == null ? null : store.on(threads));
     }
 
     /** Why this broker's last call to the store failed, or null. */

@@ -1,6 +1,5 @@
 package io.flotilla.broker.restore;
 
-import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /** Sums up a saved topic from its partitions' lists of objects. It reads no records. */
 public final class SavedTopicSummary {
@@ -26,7 +24,7 @@ public final class SavedTopicSummary {
 
     /** Fails with {@link io.flotilla.broker.request.ApiException}. A topic that the store lacks has no records. */
     public static CompletableFuture<DescribeSavedTopicResponse> read(
-            RemoteCalls store, RestoreRights rights, String clusterId, UUID topicId, long nowMs) {
+            StoreJob store, RestoreRights rights, String clusterId, UUID topicId, long nowMs) {
         return store.run(objects -> new Backups(objects)
                         .topic(clusterId, topicId)
                         .orElse(SavedTopic.builder().build()))
@@ -36,11 +34,10 @@ public final class SavedTopicSummary {
                     }
                     return topic;
                 })
-                .thenCompose(topic -> Futures.gather(
-                        IntStream.range(0, topic.partitions())
-                                .mapToObj(number -> new Origin(clusterId, topicId, number))
-                                .toList(),
-                        partition -> store.run(objects -> part(new RestorePoints(objects), partition, topic, nowMs))))
+                .thenCompose(topic -> store.forEachPartition(
+                        topic.partitions(),
+                        number -> objects ->
+                                part(new RestorePoints(objects), new Origin(clusterId, topicId, number), topic, nowMs)))
                 .thenApply(SavedTopicSummary::sum);
     }
 

@@ -4,7 +4,6 @@ import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
-import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.ApiException;
@@ -32,7 +31,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /**
  * One restore of a topic under a new name, on the metadata leader, in the same order as a {@link TopicRestore}. The new topic keeps its
@@ -41,13 +39,29 @@ import java.util.stream.IntStream;
  * @param nowMs in milliseconds since the epoch
  */
 public record TopicRescue(
-        RemoteCalls store,
+        StoreJob store,
         MetadataLeader controller,
         MetadataImage image,
         ConfigLayers layers,
         long nowMs,
         RestoreRights rights,
         RescueTopicRequest request) {
+    /** What remains of a partition's base once it is saved. The lists of objects of all partitions might not fit the heap. */
+    private record Base(Partition summary, boolean isEmpty, boolean isTiered) {
+        static Base of(RestorePoint base) {
+            return new Base(
+                    new Partition(
+                            base.startOffset(),
+                            base.endOffset(),
+                            base.maxTimestamp(),
+                            base.bytes(),
+                            base.problems(),
+                            PartitionRescue.gaps(base)),
+                    base.objects().isEmpty() && base.problems().isEmpty(),
+                    !base.isCopy() && base.endOffset() > 0);
+        }
+    }
+
     /** Runs the rescue, and gives the topic this id. Fails with {@link ApiException}. */
     public CompletableFuture<RescueTopicResponse> run(UUID newId) {
         TopicInfo existing = image.topic(request.newName());
@@ -73,10 +87,10 @@ public record TopicRescue(
                 (request.topicId() + " " + request.withDeleted() + history).getBytes(StandardCharsets.UTF_8));
     }
 
-    private CompletableFuture<List<RestorePoint>> forEach(
-            int partitions, IntFunction<StoreCalls.Call<RestorePoint>> call) {
-        return Futures.gather(
-                IntStream.range(0, partitions).boxed().toList(), partition -> store.run(call.apply(partition)));
+    private CompletableFuture<List<Base>> forEach(int partitions, IntFunction<StoreCalls.Call<RestorePoint>> call) {
+        return store.forEachPartition(
+                partitions,
+                partition -> objects -> Base.of(call.apply(partition).run(objects)));
     }
 
     private SavedTopic readTopic(ObjectStore objects) throws IOException {
@@ -133,11 +147,8 @@ public record TopicRescue(
                         || nowMs - range.deletedMs() < layers.value(UploadProperties.DELETE_DELAY_MS));
     }
 
-    private CompletableFuture<Void> create(SavedTopic saved, UUID id, List<RestorePoint> bases, boolean validateOnly) {
-        if (!bases.isEmpty()
-                && bases.stream()
-                        .allMatch(base ->
-                                base.objects().isEmpty() && base.problems().isEmpty())) {
+    private CompletableFuture<Void> create(SavedTopic saved, UUID id, List<Base> bases, boolean validateOnly) {
+        if (!bases.isEmpty() && bases.stream().allMatch(Base::isEmpty)) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST,
                     "The object store holds no records of topic '" + request.name() + "'. "
@@ -168,24 +179,16 @@ public record TopicRescue(
                 validateOnly);
     }
 
-    private RescueTopicResponse respond(boolean existed, List<RestorePoint> bases) {
+    private RescueTopicResponse respond(boolean existed, List<Base> bases) {
         return RescueTopicResponse.builder()
                 .existed(existed)
                 .limitsRetention(request.retentionMs() != -1 || request.retentionBytes() != -1)
                 .tiered(isTiered(bases))
-                .partitions(bases.stream()
-                        .map(base -> new Partition(
-                                base.startOffset(),
-                                base.endOffset(),
-                                base.maxTimestamp(),
-                                base.bytes(),
-                                base.problems(),
-                                PartitionRescue.gaps(base)))
-                        .toList())
+                .partitions(bases.stream().map(Base::summary).toList())
                 .build();
     }
 
-    private static boolean isTiered(List<RestorePoint> bases) {
-        return bases.stream().anyMatch(base -> !base.isCopy() && base.endOffset() > 0);
+    private static boolean isTiered(List<Base> bases) {
+        return bases.stream().anyMatch(Base::isTiered);
     }
 }

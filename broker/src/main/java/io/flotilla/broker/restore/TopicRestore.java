@@ -5,7 +5,6 @@ import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
-import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.ApiException;
@@ -37,7 +36,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * One restore of a topic, on the metadata leader. It first saves each partition's base under the new topic's prefix, and then creates
@@ -45,14 +43,14 @@ import java.util.stream.IntStream;
  * restore that is interrupted has created nothing.
  */
 public final class TopicRestore {
-    private final RemoteCalls store;
+    private final StoreJob store;
     private final MetadataLeader controller;
     private final MetadataImage image;
     private final RestoreRights rights;
     private final RestoreTopicRequest request;
 
     public TopicRestore(
-            RemoteCalls store,
+            StoreJob store,
             MetadataLeader controller,
             MetadataImage image,
             RestoreRights rights,
@@ -157,8 +155,8 @@ public final class TopicRestore {
         ClusterRestoreRecord restore =
                 new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions(), List.of());
         return create(controller, rights, topic, restore, true)
-                .thenCompose(valid -> Futures.gather(
-                        numbers(restore), partition -> store.run(objects -> adopt(objects, newId, partition))))
+                .thenCompose(valid -> store.forEachPartition(
+                        restore.partitions(), partition -> objects -> adopt(objects, newId, partition)))
                 .thenCompose(
                         partitions -> create(controller, rights, topic, withEnds(restore, partitions), request.dryRun())
                                 .thenApply(created -> partitions));
@@ -214,14 +212,10 @@ public final class TopicRestore {
 
     /** The partitions as an earlier request restored them. */
     private CompletableFuture<List<Partition>> describe(ClusterRestoreRecord earlier) {
-        return Futures.gather(
-                numbers(earlier),
-                partition -> store.run(objects -> summary(new RestorePoints(objects)
-                        .restored(new Origin(image.clusterId(), earlier.topicId(), partition)))));
-    }
-
-    private static List<Integer> numbers(ClusterRestoreRecord restore) {
-        return IntStream.range(0, restore.partitions()).boxed().toList();
+        return store.forEachPartition(
+                earlier.partitions(),
+                partition -> objects -> summary(new RestorePoints(objects)
+                        .restored(new Origin(image.clusterId(), earlier.topicId(), partition))));
     }
 
     private static Partition summary(RestorePoint base) {

@@ -30,6 +30,11 @@ public final class StoreCalls {
         metrics.reachable.follow(() -> health.problem() == null ? 1 : 0);
     }
 
+    /** The same store, called on other threads. */
+    public StoreCalls on(Executor otherThreads) {
+        return new StoreCalls(store, otherThreads, metrics, health);
+    }
+
     /** Why the last call to the store failed, or null if it succeeded. */
     public @Nullable String problem() {
         return health.problem();

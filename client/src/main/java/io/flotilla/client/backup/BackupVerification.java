@@ -3,6 +3,7 @@ package io.flotilla.client.backup;
 import io.flotilla.client.Right.Operation;
 import io.flotilla.client.admin.RemoteVerification.Progress;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.client.restore.LongRequests;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBackupResponse.Partition;
 import io.flotilla.wire.message.VerifyBackupRequest;
@@ -75,8 +76,7 @@ public final class BackupVerification {
     }
 
     private VerifyBackupResponse call(VerifyBackupRequest request) {
-        return client.retrying(() -> {
-            VerifyBackupResponse response = client.call(request);
+        return LongRequests.call(client, request, VerifyBackupResponse::progress, report -> {}, response -> {
             if (!isDeleted(response)) {
                 client.check(
                         response.errorCode(),
@@ -84,7 +84,6 @@ public final class BackupVerification {
                         response.errorMessage(),
                         Operation.DESCRIBE.onCluster());
             }
-            return response;
         });
     }
 

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -31,7 +32,9 @@ record BackupSummary(Source source, long newestRecordMs, List<String> origins, l
     /** Costs a few requests to the store for each partition. */
     static BackupSummary read(SavedTopics saved, Source source, List<Topic> topics) {
         List<DescribeSavedTopicResponse> all = saved.hasChecks()
-                ? topics.stream().map(topic -> describe(saved.client(), topic)).toList()
+                ? topics.stream()
+                        .map(topic -> describe(saved.client(), topic, progress -> {}))
+                        .toList()
                 : List.of();
         Set<UUID> own = saved.topics().stream()
                 .filter(topic -> Source.of(topic).equals(source))
@@ -57,10 +60,9 @@ record BackupSummary(Source source, long newestRecordMs, List<String> origins, l
     }
 
     /** A corrupt topic has no records here; its restore names the object. */
-    static DescribeSavedTopicResponse describe(KafkaClient client, Topic topic) {
-        return client.retrying(() -> {
-            DescribeSavedTopicResponse response =
-                    client.call(new DescribeSavedTopicRequest(topic.clusterId(), topic.topicId()));
+    static DescribeSavedTopicResponse describe(KafkaClient client, Topic topic, Consumer<String> show) {
+        DescribeSavedTopicRequest request = new DescribeSavedTopicRequest(topic.clusterId(), topic.topicId());
+        return LongRequests.call(client, request, DescribeSavedTopicResponse::progress, show, response -> {
             if (response.errorCode() != ErrorCode.INVALID_RECORD.code()) {
                 client.check(
                         response.errorCode(),
@@ -68,7 +70,6 @@ record BackupSummary(Source source, long newestRecordMs, List<String> origins, l
                         response.errorMessage(),
                         Operation.ALTER.onCluster());
             }
-            return response;
         });
     }
 

@@ -66,6 +66,7 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
 
     /** Creates the topic, and waits until the brokers serve it. */
     public Restore.Result run(Topic source) {
+        restore.showStep(0, "reading topic " + source.name());
         RescueTopicResponse response = ask(source, restore.options.dryRun());
         if ((retentionMs != -1 || retentionBytes != -1) && !response.limitsRetention()) {
             restore.problems()
@@ -106,18 +107,19 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                 retentionMs,
                 retentionBytes,
                 supersededMs());
-        RescueTopicResponse rescued = client.retrying(() -> {
-            RescueTopicResponse response = client.call(request);
-            String message = response.errorMessage();
-            boolean breaksRule = response.errorCode() == ErrorCode.POLICY_VIOLATION.code()
-                    && String.valueOf(message).contains("topic rule");
-            RestoreErrors.check(
-                    client,
-                    response.errorCode(),
-                    "restoring topic " + source.name() + " as " + newName,
-                    breaksRule ? message + ". Set a retention with --config, or ask an administrator" : message);
-            return response;
-        });
+        RescueTopicResponse rescued =
+                LongRequests.call(client, request, RescueTopicResponse::progress, restore::showDetail, response -> {
+                    String message = response.errorMessage();
+                    boolean breaksRule = response.errorCode() == ErrorCode.POLICY_VIOLATION.code()
+                            && String.valueOf(message).contains("topic rule");
+                    RestoreErrors.check(
+                            client,
+                            response.errorCode(),
+                            "restoring topic " + source.name() + " as " + newName,
+                            breaksRule
+                                    ? message + ". Set a retention with --config, or ask an administrator"
+                                    : message);
+                });
         for (int number = 0; number < rescued.partitions().size(); number++) {
             String name = newName + "-" + number + ": ";
             rescued.partitions().get(number).problems().forEach(problem -> restore.problems()

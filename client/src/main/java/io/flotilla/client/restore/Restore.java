@@ -49,6 +49,8 @@ public final class Restore {
     private final Set<Topic> incomplete = new HashSet<>();
     private boolean dryRun;
     private boolean hasFailedStep;
+    private double stepFraction;
+    private String step = "";
 
     /**
      * The operator's choices.
@@ -153,6 +155,7 @@ public final class Restore {
                     options.supersededMs());
             RestoreSchemasResponse response = client.retrying(() -> askRegistry(request));
             if (!response.served() && topic.isPresent()) {
+                showStep(0, "restoring the schemas");
                 awaitLeaders(List.of(restore(topic.get())));
                 warnings.add(
                         "No broker serves the schema registry, so _schemas returns as a plain topic. An outside registry may reuse"
@@ -189,7 +192,7 @@ public final class Restore {
         List<Result> results = new ArrayList<>();
         for (Topic topic : topics) {
             if (!SavedTopics.isSchemas(topic)) {
-                progress.show(
+                showStep(
                         (double) results.size() / topics.size(),
                         (dryRun ? "reading topic " : "restoring topic ") + topic.name());
                 attempt(() -> results.add(restore(topic)));
@@ -205,8 +208,22 @@ public final class Restore {
                     .await(results.stream().map(result -> result.topic().name()).toList())
                     .forEach(this::fail));
             // Only a download finds corrupt objects.
-            results.forEach(result -> attempt(() -> ask(result.topic(), true)));
+            for (Result result : results) {
+                showStep(1, "checking topic " + result.topic().name());
+                attempt(() -> ask(result.topic(), true));
+            }
         }
+    }
+
+    void showStep(double fraction, String text) {
+        stepFraction = fraction;
+        step = text;
+        progress.show(fraction, text);
+    }
+
+    /** Adds a broker's report to the last step. */
+    void showDetail(String detail) {
+        progress.show(stepFraction, step + ": " + detail);
     }
 
     /** Runs a step, and notes its failure as a problem. */
@@ -231,19 +248,18 @@ public final class Restore {
                 options.newestOffsets() || topic.own(),
                 keptForever.contains(topic),
                 options.supersededMs());
-        RestoreTopicResponse restored = client.retrying(() -> {
-            RestoreTopicResponse response = client.call(request);
-            boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();
-            RestoreErrors.check(
-                    client,
-                    response.errorCode(),
-                    "restoring topic " + topic.name(),
-                    breaksRule
-                            ? response.errorMessage()
-                                    + ". Restore it under another name with --as, or ask an administrator"
-                            : response.errorMessage());
-            return response;
-        });
+        RestoreTopicResponse restored =
+                LongRequests.call(client, request, RestoreTopicResponse::progress, this::showDetail, response -> {
+                    boolean breaksRule = saved.limited() && response.errorCode() == ErrorCode.POLICY_VIOLATION.code();
+                    RestoreErrors.check(
+                            client,
+                            response.errorCode(),
+                            "restoring topic " + topic.name(),
+                            breaksRule
+                                    ? response.errorMessage()
+                                            + ". Restore it under another name with --as, or ask an administrator"
+                                    : response.errorMessage());
+                });
         if (restored.omitsGroups()) {
             warnings.add("groups that you may not read had offsets in " + topic.name()
                     + "; they get them back if an administrator repeats this command before they commit again");

@@ -75,14 +75,14 @@ public final class RestoreGuard {
         for (int i = 0; i < chosen.size(); i++) {
             Topic topic = chosen.get(i);
             if (absent.contains(topic.name())) {
-                restore.progress.show((double) i / chosen.size(), "checking topic " + topic.name());
+                restore.showStep((double) i / chosen.size(), "checking topic " + topic.name());
                 inspectRetention(topic);
             }
         }
     }
 
     private void inspectRetention(Topic topic) {
-        DescribeSavedTopicResponse records = BackupSummary.describe(client, topic);
+        DescribeSavedTopicResponse records = BackupSummary.describe(client, topic, restore::showDetail);
         if (records.expired() == 0) {
             return;
         }

@@ -11,8 +11,8 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.restore.RestoreRights;
+import io.flotilla.broker.restore.StoreJobs;
 import io.flotilla.broker.restore.TopicRescue;
 import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.acl.Operation;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param authorizer null while authorization is off
  */
 public record RescueTopicHandler(
-        RemoteCalls store,
+        StoreJobs jobs,
         MetadataLeader controller,
         MetadataCache metadata,
         Function<MetadataImage, ConfigLayers> layers,
@@ -49,7 +49,7 @@ public record RescueTopicHandler(
     @Override
     public List<Change> changes(RescueTopicRequest request, RescueTopicResponse response) {
         String what = "restore from topic " + request.name() + (request.withDeleted() ? " with deleted records" : "");
-        return request.dryRun() || RestoreRights.isDenial(response.errorCode())
+        return request.dryRun() || !response.progress().isEmpty() || RestoreRights.isDenial(response.errorCode())
                 ? List.of()
                 : List.of(Change.ofTopic(request.newName(), what, response.errorCode()));
     }
@@ -75,15 +75,17 @@ public record RescueTopicHandler(
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "The name '" + request.newName() + "' is reserved; choose another");
         }
-        return new TopicRescue(
-                        store,
-                        controller,
-                        image,
-                        layers.apply(image),
-                        environment.clock().millis(),
-                        rights,
-                        request)
-                .run(Identifiers.random(environment.random().newGenerator()));
+        long nowMs = environment.clock().millis();
+        return jobs.answer(
+                context.principal(),
+                request,
+                job -> new TopicRescue(job, controller, image, layers.apply(image), nowMs, rights, request)
+                        .run(Identifiers.random(environment.random().newGenerator())),
+                (code, message, progress) -> RescueTopicResponse.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .progress(progress)
+                        .build());
     }
 
     /** The new name must open the records to nobody who may not read the source, an administrator included. */

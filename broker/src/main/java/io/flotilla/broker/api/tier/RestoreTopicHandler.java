@@ -9,8 +9,8 @@ import io.flotilla.broker.model.Identifiers;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.restore.RestoreRights;
+import io.flotilla.broker.restore.StoreJobs;
 import io.flotilla.broker.restore.TopicRestore;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.broker.tier.backup.OffsetFolders;
@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /** RestoreTopic (32071): creates a topic from another cluster's backup, or undoes its deletion. */
 public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, RestoreTopicResponse> {
-    private final RemoteCalls store;
+    private final StoreJobs jobs;
     private final OffsetFolders offsets;
     private final MetadataLeader controller;
     private final MetadataCache metadata;
@@ -30,13 +30,13 @@ public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, R
     private final RandomSource random;
 
     public RestoreTopicHandler(
-            RemoteCalls store,
+            StoreJobs jobs,
             OffsetFolders offsets,
             MetadataLeader controller,
             MetadataCache metadata,
             Function<MetadataImage, ConfigLayers> layers,
             RandomSource random) {
-        this.store = store;
+        this.jobs = jobs;
         this.offsets = offsets;
         this.controller = controller;
         this.metadata = metadata;
@@ -51,7 +51,7 @@ public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, R
 
     @Override
     public List<Change> changes(RestoreTopicRequest request, RestoreTopicResponse response) {
-        return request.dryRun() || RestoreRights.isDenial(response.errorCode())
+        return request.dryRun() || !response.progress().isEmpty() || RestoreRights.isDenial(response.errorCode())
                 ? List.of()
                 : List.of(Change.ofTopic(
                         request.name(), "restore from cluster " + request.clusterId(), response.errorCode()));
@@ -64,7 +64,15 @@ public final class RestoreTopicHandler implements Handler<RestoreTopicRequest, R
         rights.requireDeletedHere(image, request.clusterId(), request.topicId());
         rights.requireSource(request.name());
         rights.requireTarget(request.name());
-        return new TopicRestore(store, controller, image, rights, request)
-                .run(Identifiers.random(random.newGenerator()), layers.apply(image), offsets);
+        return jobs.answer(
+                context.principal(),
+                request,
+                job -> new TopicRestore(job, controller, image, rights, request)
+                        .run(Identifiers.random(random.newGenerator()), layers.apply(image), offsets),
+                (code, message, progress) -> RestoreTopicResponse.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .progress(progress)
+                        .build());
     }
 }

@@ -2,7 +2,6 @@ package io.flotilla.broker.api.tier;
 
 import io.flotilla.broker.clusterbackup.StateBackups;
 import io.flotilla.broker.config.read.ConfigLayers;
-import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
@@ -11,7 +10,8 @@ import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.StoreJob;
+import io.flotilla.broker.restore.StoreJobs;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
@@ -29,24 +29,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** VerifyBackup (32077): reads and checks the next part of this cluster's backup. */
 public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, VerifyBackupResponse> {
-    private static final long PART_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    private final RemoteCalls store;
+    private final StoreJobs jobs;
     private final MetadataCache metadata;
     private final Function<MetadataImage, ConfigLayers> layers;
     private final Environment environment;
 
     public VerifyBackupHandler(
-            RemoteCalls store,
+            StoreJobs jobs,
             MetadataCache metadata,
             Function<MetadataImage, ConfigLayers> layers,
             Environment environment) {
-        this.store = store;
+        this.jobs = jobs;
         this.metadata = metadata;
         this.layers = layers;
         this.environment = environment;
@@ -77,6 +74,18 @@ public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, V
 
     @Override
     public CompletableFuture<VerifyBackupResponse> handle(RequestContext context, VerifyBackupRequest request) {
+        return jobs.answer(
+                context.principal(),
+                request,
+                job -> verify(job, request),
+                (code, message, progress) -> VerifyBackupResponse.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .progress(progress)
+                        .build());
+    }
+
+    private CompletableFuture<VerifyBackupResponse> verify(StoreJob store, VerifyBackupRequest request) {
         MetadataImage image = metadata.image();
         if (request.topicId().equals(Message.ZERO_UUID)) {
             return store.run(objects -> VerifyBackupResponse.builder()
@@ -88,11 +97,8 @@ public final class VerifyBackupHandler implements Handler<VerifyBackupRequest, V
     }
 
     private VerifyBackupResponse verify(ObjectStore objects, Origin origin, long offset) throws IOException {
-        Clock clock = environment.clock();
-        long start = clock.nanoTime();
         Executor threads = environment.scheduler().sharedPool("flotilla-verify", BackupCheck.WINDOW);
-        BackupCheck check =
-                BackupCheck.run(objects, origin, offset, threads, () -> clock.nanoTime() - start >= PART_NANOS);
+        BackupCheck check = BackupCheck.run(objects, origin, offset, threads, environment.clock()::nanoTime);
         List<String> problems = new ArrayList<>(check.problems());
         if (origin.partition() == 0 && offset == 0) {
             problems.addAll(checkDefinition(objects, origin));

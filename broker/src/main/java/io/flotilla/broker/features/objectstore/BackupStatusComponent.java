@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.restore.RemoteCalls;
+import io.flotilla.broker.restore.StoreJobs;
 import io.flotilla.broker.tier.BackupAlert;
 import io.flotilla.broker.tier.TierServices;
 import io.flotilla.broker.tier.TieredPartitions;
@@ -69,7 +70,11 @@ public final class BackupStatusComponent implements Component {
         return List.of(
                 new DescribeBackupHandler(
                         store, parts.metadata(), parts::layers, tier::partitions, () -> monitor, state),
-                new VerifyBackupHandler(store, parts.metadata(), parts::layers, parts.environment()));
+                new VerifyBackupHandler(
+                        new StoreJobs(store, parts.environment().scheduler()),
+                        parts.metadata(),
+                        parts::layers,
+                        parts.environment()));
     }
 
     private long lagSeconds() {

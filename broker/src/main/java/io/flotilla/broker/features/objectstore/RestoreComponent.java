@@ -26,6 +26,7 @@ import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.restore.RestoreRights;
 import io.flotilla.broker.restore.SavedTopicSummary;
+import io.flotilla.broker.restore.StoreJobs;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.sharestate.ShareCoordinators;
 import io.flotilla.broker.tier.TierServices;
@@ -49,6 +50,7 @@ public final class RestoreComponent implements Component {
     private final BrokerParts parts;
     private final MetadataLeader controller;
     private final RemoteCalls store;
+    private final StoreJobs jobs;
     private final @Nullable StateBackups state;
     private final OffsetFolders offsets = new OffsetFolders();
     private final PeriodicTask forgetting;
@@ -63,6 +65,7 @@ public final class RestoreComponent implements Component {
         this.parts = parts;
         this.controller = controller;
         this.store = new RemoteCalls(loop, services == null ? null : services.store());
+        this.jobs = new StoreJobs(store, parts.environment().scheduler());
         this.forgetting = PeriodicTask.every(loop, KEEP_OFFSETS_MS, offsets::forget);
         this.state = services == null
                 ? null
@@ -91,14 +94,14 @@ public final class RestoreComponent implements Component {
                 Handler.of(CheckRestoreRequest.class, Access.checkedByHandler(), this::check),
                 new FinishRestoreHandler(controller),
                 new RestoreTopicHandler(
-                        store,
+                        jobs,
                         offsets,
                         controller,
                         parts.metadata(),
                         parts::layers,
                         parts.environment().random()),
                 new RescueTopicHandler(
-                        store, controller, parts.metadata(), parts::layers, parts.authorizer(), parts.environment()),
+                        jobs, controller, parts.metadata(), parts::layers, parts.authorizer(), parts.environment()),
                 new RestoreClusterHandler(
                         store, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
                 new RestoreSchemasHandler(store, parts.metadata(), parts::newSchemaMerge),
@@ -110,12 +113,16 @@ public final class RestoreComponent implements Component {
             RequestContext context, DescribeSavedTopicRequest request) {
         RestoreRights rights = new RestoreRights(context.permissions());
         rights.requireDeletedHere(parts.metadata().image(), request.clusterId(), request.topicId());
-        return SavedTopicSummary.read(
-                store,
-                rights,
-                request.clusterId(),
-                request.topicId(),
-                parts.environment().clock().millis());
+        long nowMs = parts.environment().clock().millis();
+        return jobs.answer(
+                context.principal(),
+                request,
+                job -> SavedTopicSummary.read(job, rights, request.clusterId(), request.topicId(), nowMs),
+                (code, message, progress) -> DescribeSavedTopicResponse.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .progress(progress)
+                        .build());
     }
 
     private CompletableFuture<CheckRestoreResponse> check(RequestContext context, CheckRestoreRequest request) {

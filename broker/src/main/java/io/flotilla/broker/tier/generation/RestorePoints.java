@@ -1,7 +1,6 @@
 package io.flotilla.broker.tier.generation;
 
 import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.SavedPartition;
 import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.log.remote.ObjectStore;
@@ -16,9 +15,10 @@ import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -83,9 +83,11 @@ public final class RestorePoints {
 
     /** The state in which a restored partition would begin. It finds missing objects, but reads no records. */
     public RestorePoint find(Origin source) throws IOException {
-        RestorePoint point = adopt(expected(source));
+        RestorePoint saved = expected(source);
+        RestorePoint point = adopt(saved);
         // A cluster that still runs may have replaced the objects between the two reads.
-        return point.problems().isEmpty() ? point : adopt(expected(source));
+        RestorePoint current = point.problems().isEmpty() ? saved : expected(source);
+        return current.equals(saved) ? point : adopt(current);
     }
 
     /** Leaders save a list of objects even for an empty partition, so a partition without one is not known to be empty. */
@@ -161,16 +163,37 @@ public final class RestorePoints {
 
     /** The objects of a point that the store does not list, by offset. */
     public Set<RemoteObject> missing(RestorePoint point) throws ObjectStoreException {
-        Set<String> keys = new HashSet<>();
-        for (String prefix : point.objects().stream()
-                .map(object -> point.prefix(object.origin(), object.name()))
-                .distinct()
-                .toList()) {
-            new Folders(store).listAll(prefix).forEach(object -> keys.add(object.key()));
+        Map<String, ListedRange> ranges = new HashMap<>();
+        Set<RemoteObject> missing = new LinkedHashSet<>();
+        for (RemoteObject object : point.objects()) {
+            String key = point.key(object);
+            String prefix = key.substring(0, key.lastIndexOf('/') + 1);
+            ListedRange range = ranges.get(prefix);
+            if (range == null || !range.covers(key)) {
+                range = ListedRange.from(store, prefix, key);
+                ranges.put(prefix, range);
+            }
+            if (!range.keys().contains(key)) {
+                missing.add(object);
+            }
         }
-        return point.objects().stream()
-                .filter(object -> !keys.contains(point.key(object)))
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+        return missing;
+    }
+
+    /** One page of a listing, so that a long history takes little memory. */
+    private record ListedRange(String firstKey, ObjectStore.Page page, Set<String> keys) {
+        static ListedRange from(ObjectStore store, String prefix, String key) throws ObjectStoreException {
+            // Without its last character, a key sorts just before itself.
+            ObjectStore.Page page = store.list(prefix, key.substring(0, key.length() - 1));
+            return new ListedRange(
+                    key,
+                    page,
+                    page.objects().stream().map(ObjectStore.Listed::key).collect(Collectors.toSet()));
+        }
+
+        boolean covers(String key) {
+            return key.compareTo(firstKey) >= 0 && (!page.hasMore() || key.compareTo(page.lastKey()) <= 0);
+        }
     }
 
     /** Saves a result of {@link #find} as the state from which all replicas of a restored partition create their logs. */
@@ -200,7 +223,10 @@ public final class RestorePoints {
                 base(target).orElse(new RestorePoint(SavedPartition.EMPTY, SavedGeneration.NONE, List.of()));
         Generations generations = new Generations(store, target);
         List<String> problems = new ArrayList<>(generations.missing());
-        int missing = base.isCopy() ? problems.size() : missing(base).size();
+        // After a complete restore, the leader's audit watches the objects.
+        int missing = base.isCopy() || problems.isEmpty()
+                ? problems.size()
+                : missing(base).size();
         problems.addAll(generations.corrupt());
         return new RestorePoint(base.tiered(), base.copy(), missing, problems);
     }
