@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores snapshots of one moment, which the brokers cannot detect, and checks what the object store keeps. */
@@ -130,9 +131,9 @@ class SupersededHistoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {TIERED, COPIED})
-    void historiesWithTheSameTermsAndOffsetsStayApart(String setting) {
-        List<MemoryFileSystem> snapshot = begin(setting);
+    @CsvSource({TIERED + ",delete", COPIED + ",delete", COPIED + ",compact"})
+    void historiesWithTheSameTermsAndOffsetsStayApart(String setting, String cleanupPolicy) {
+        List<MemoryFileSystem> snapshot = begin(Map.of(setting, "true", "cleanup.policy", cleanupPolicy), 8);
         restart();
         write("original");
         List<MemoryFileSystem> original = snapshots();
@@ -184,6 +185,29 @@ class SupersededHistoryTest {
     }
 
     @Test
+    void beforeFormat8TieredUploadsContinueAfterARecovery() {
+        begin(TIERED, 7);
+        cluster.reassign("t", 1, 2, 3);
+        List<MemoryFileSystem> snapshots = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            cluster.run(16_000); // Far enough apart for an automatic recovery.
+            snapshots.add(cluster.broker(id).disk().snapshot());
+        }
+        write("lost");
+        restore(snapshots);
+        write("new");
+
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
+        assertThat(store.objects().keySet()).noneMatch(key -> key.contains("/superseded-histories/"));
+        assertThat(times().stream().map(this::saved)).containsExactly(List.of("old", "lost"));
+        assertThat(alerts()).anyMatch(alert -> alert.supersededMs() == times().get(0));
+
+        upgrade(8);
+        restart();
+        assertThat(times().stream().map(this::saved)).containsExactly(List.of("old", "lost"));
+    }
+
+    @Test
     void aTopicThatIsNewerThanTheSnapshotIsReportedAndTheStateKept() throws Exception {
         List<MemoryFileSystem> snapshot = begin(COPIED);
         cluster.createTopic("newer", 1);
@@ -225,6 +249,10 @@ class SupersededHistoryTest {
     }
 
     private List<MemoryFileSystem> begin(String setting, int formatVersion) {
+        return begin(Map.of(setting, "true"), formatVersion);
+    }
+
+    private List<MemoryFileSystem> begin(Map<String, String> settings, int formatVersion) {
         properties.put("remote.storage.backup.interval.ms", "500");
         properties.put("remote.storage.delete.delay.ms", "0");
         properties.put("feature.auto.upgrade.enable", "false");
@@ -233,7 +261,7 @@ class SupersededHistoryTest {
         cluster.start(3);
         upgrade(formatVersion);
         cluster.createTopic("t", 1);
-        configure(Map.of(setting, "true"));
+        configure(settings);
         origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);
         write("old");
         return snapshots();
@@ -272,7 +300,8 @@ class SupersededHistoryTest {
     }
 
     private Replica leader() {
-        return cluster.broker(1).broker().replicas().all().stream()
+        cluster.runUntil(() -> cluster.leaderOf("t-0") != 0);
+        return cluster.broker(cluster.leaderOf("t-0")).broker().replicas().all().stream()
                 .filter(replica -> replica.name().equals("t-0"))
                 .findAny()
                 .orElseThrow();

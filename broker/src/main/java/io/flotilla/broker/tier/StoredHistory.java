@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What the store has of a partition when a term begins. Corrupt lists count as empty. Methods that take the store block.
@@ -104,14 +105,15 @@ record StoredHistory(
         return objects.isEmpty() ? Optional.empty() : Optional.of(objects.get(objects.size() - 1));
     }
 
-    /** Whether another history has tiered objects here. Call it on the replica's loop, before the leader's first upload. */
-    boolean hasForeignObjects(Leadership leader) {
+    /** The terms of the newest tiered objects of other histories. Call it on the replica's loop, before the leader's first upload. */
+    List<Integer> foreignTerms(Leadership leader) {
         Manifest own = leader.log().manifest();
-        return lastSaved().filter(theirs -> isForeign(theirs, own)).isPresent()
-                || newestObjects.keySet().stream()
-                        .filter(name -> !own.names(name))
-                        .anyMatch(
-                                name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()));
+        Stream<Integer> saved = lastSaved().filter(theirs -> isForeign(theirs, own)).map(RemoteObject::term).stream();
+        Stream<Integer> unsaved = newestObjects.keySet().stream()
+                .filter(name -> !own.names(name))
+                .filter(name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()))
+                .map(ObjectName::term);
+        return Stream.concat(saved, unsaved).toList();
     }
 
     /** A manifest also loses objects when tiering is switched off, but then it is the later one, and so are their replacements. */
@@ -152,7 +154,7 @@ record StoredHistory(
 
     /** All of it, with the uploads that followed the manifest's last save. */
     SupersededHistory whole(ObjectStore store) throws ObjectStoreException {
-        SavedPartition longer = new SavedPartition(tiered.logStartOffset(), extendManifest(store));
+        SavedPartition longer = wholeTiered(store);
         RestorePoint point = copy.exists() && copy.generation().endOffset() >= longer.endOffset()
                 ? new RestorePoint(SavedPartition.EMPTY, copy, List.of())
                 : new RestorePoint(longer, SavedGeneration.NONE, List.of());
@@ -161,6 +163,11 @@ record StoredHistory(
         newestObjects.keySet().forEach(name -> others.add(origin.prefix() + name));
         point.objects().forEach(object -> others.remove(point.key(object)));
         return new SupersededHistory(point, List.copyOf(others));
+    }
+
+    /** Its tiered part. */
+    SavedPartition wholeTiered(ObjectStore store) throws ObjectStoreException {
+        return new SavedPartition(tiered.logStartOffset(), extendManifest(store));
     }
 
     /** Even an upload that never committed holds only committed records, so any objects without a gap will do. */

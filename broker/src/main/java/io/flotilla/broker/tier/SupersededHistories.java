@@ -4,10 +4,14 @@ import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.Origin;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -27,8 +31,8 @@ final class SupersededHistories implements Job {
     private final PartitionCopy copy;
     private final TierServices services;
 
-    /** When they were superseded, oldest first, as of the last listing. */
-    private List<Long> times = List.of();
+    /** By the time at which they were superseded, as of the last listing. */
+    private NavigableMap<Long, Listed> histories = new TreeMap<>();
 
     private long nextListingMs = Long.MIN_VALUE;
 
@@ -56,7 +60,7 @@ final class SupersededHistories implements Job {
     }
 
     List<BackupAlert> alerts() {
-        return times.stream()
+        return histories.keySet().stream()
                 .map(timeMs -> BackupAlert.superseded(replica.name(), timeMs, describe(timeMs)))
                 .toList();
     }
@@ -64,7 +68,7 @@ final class SupersededHistories implements Job {
     private String describe(long timeMs) {
         long keepMs = keepMs(replica);
         String until = keepMs == FOREVER
-                ? "you delete " + SupersededHistory.folder(leader.origin(), timeMs)
+                ? "you delete " + Objects.requireNonNull(histories.get(timeMs)).key()
                 : Superseded.format(timeMs + keepMs);
         String time = Superseded.format(timeMs);
         String command = replica.topic().equals(TopicNames.SCHEMAS)
@@ -86,19 +90,21 @@ final class SupersededHistories implements Job {
     }
 
     private boolean hasExpired() {
-        return !times.isEmpty()
-                && times.get(0)
+        return !histories.isEmpty()
+                && histories.firstKey()
                         <= expiredUpToMs(replica, services.environment().clock().millis());
     }
 
     @Override
     public CompletableFuture<?> run() {
         if (services.elapsedMs() < nextListingMs) {
-            return copy.isLoaded() ? delete(times.get(0)).thenRun(() -> nextListingMs = Long.MIN_VALUE) : copy.load();
+            return copy.isLoaded()
+                    ? delete(histories.firstKey()).thenRun(() -> nextListingMs = Long.MIN_VALUE)
+                    : copy.load();
         }
-        return copy.call(store -> SupersededHistory.times(store, leader.origin()))
+        return copy.call(store -> SupersededHistory.list(store, leader.origin()))
                 .thenAccept(found -> {
-                    times = found;
+                    histories = found;
                     // Only a takeover adds one, but an operator may delete one.
                     nextListingMs = found.isEmpty()
                             ? Long.MAX_VALUE

@@ -15,9 +15,11 @@ import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -96,7 +98,7 @@ final class Takeover implements Job {
 
     /**
      * When a restore is undone, the two histories may have used the same terms for the same offsets, so that only their records differ.
-     * Compaction also changes records, and rules that comparison out.
+     * Compaction also changes batches, so it rules that comparison out as far as it has come in the log or in the copy.
      */
     private CompletableFuture<Boolean> hasForeignCopy(StoredHistory history) {
         leader.requireCurrent();
@@ -104,7 +106,8 @@ final class Takeover implements Job {
         long last = history.copy().generation().endOffset() - 1;
         boolean isComparable =
                 last >= Math.max(leader.log().logStartOffset(), leader.log().localStartOffset())
-                        && !leader.replica().config().compact();
+                        && last >= history.copy().generation().cleanedOffset()
+                        && !leader.log().backup().isCompactedFrom(last);
         if (isForeign || history.kept().isEmpty() || !isComparable) {
             return completedFuture(isForeign);
         }
@@ -119,7 +122,8 @@ final class Takeover implements Job {
     private CompletableFuture<?> takeOver(Found found, boolean hasForeignCopy) {
         leader.requireCurrent();
         StoredHistory history = found.history();
-        boolean hasForeignObjects = history.hasForeignObjects(leader);
+        List<Integer> foreignTerms = history.foreignTerms(leader);
+        boolean hasForeignObjects = !foreignTerms.isEmpty();
         lastSaved = hasForeignObjects ? Optional.empty() : history.lastSaved();
         if (!hasForeignObjects && !hasForeignCopy && found.outranking().isEmpty()) {
             return completedFuture(null);
@@ -130,7 +134,7 @@ final class Takeover implements Job {
         return leader.confirm()
                 .thenCompose(confirmed -> copy.call(store -> {
                     if (hasForeignObjects || hasForeignCopy) {
-                        keep(store, history, hasForeignObjects);
+                        keep(store, history, foreignTerms, hasForeignCopy);
                     }
                     new Folders(store).demote(found.outranking(), first);
                     if (hasForeignObjects) {
@@ -146,30 +150,64 @@ final class Takeover implements Job {
                 }));
     }
 
-    private void keep(ObjectStore store, StoredHistory history, boolean hasForeignObjects) throws IOException {
+    private void keep(ObjectStore store, StoredHistory history, List<Integer> foreignTerms, boolean hasForeignCopy)
+            throws IOException {
         if (!services.allows(FormatGate.SUPERSEDED_HISTORIES)) {
-            keepInOldFormat(store, history.copy(), hasForeignObjects);
+            if (hasForeignCopy) {
+                keepCopyInOldFormat(store, history.copy());
+            }
+            if (!foreignTerms.isEmpty()) {
+                keepManifestInOldFormat(store, history, foreignTerms);
+            }
             return;
         }
         long nowMs = services.environment().clock().millis();
         history.whole(store).save(store, origin, nowMs);
+        logKept(SupersededHistory.folder(origin, nowMs));
+    }
+
+    /** An older broker may lead next. Its sweeps spare only the tiered objects from before a recovery. */
+    private void keepManifestInOldFormat(ObjectStore store, StoredHistory history, List<Integer> foreignTerms)
+            throws IOException {
+        if (!foreignTerms.stream().allMatch(term -> RecoveryTerms.isRecoveryBetween(term, leader.term()))) {
+            throw needsUpgrade();
+        }
+        SavedPartition old = history.wholeTiered(store);
+        // This format cannot name objects beside the manifest, so later leaders find those again.
+        if (history.kept().isEmpty()
+                || !RecoveryTerms.isRecoveryBetween(
+                        Collections.max(foreignTerms), old.manifest().term())) {
+            String key = new Folders(store)
+                    .saveSuperseded(
+                            Backups.manifestFolder(origin),
+                            services.environment().clock().millis(),
+                            old::write);
+            logKept(key);
+        }
+    }
+
+    private void logKept(String key) {
         LOG.warn(
                 "{}: the object store is ahead of the log, as after a restore. Keeping its history as {}, and starting a new backup",
                 leader.replica().name(),
-                SupersededHistory.folder(origin, nowMs));
+                key);
+    }
+
+    private static IllegalStateException needsUpgrade() {
+        return new IllegalStateException(
+                "the backup is newer than the log, as after a restore, so it stays as it is. Finish the"
+                        + " upgrade: from format version " + FormatGate.SUPERSEDED_HISTORIES.since()
+                        + " on, brokers keep it and start a new backup");
     }
 
     /** An older broker may lead next. Its sweeps spare only a superseded copy, and all objects up to that copy's term. */
-    private void keepInOldFormat(ObjectStore store, SavedGeneration old, boolean hasForeignObjects) throws IOException {
-        boolean canKeep = !hasForeignObjects && services.allows(FormatGate.SUPERSEDED_GENERATIONS);
+    private void keepCopyInOldFormat(ObjectStore store, SavedGeneration old) throws IOException {
+        boolean canKeep = services.allows(FormatGate.SUPERSEDED_GENERATIONS);
         if (canKeep) {
             new Generations(store, origin).saveSuperseded(old);
         }
         if (!canKeep || old.lastUploadTerm() >= leader.term()) {
-            throw new IllegalStateException(
-                    "the backup is newer than the log, as after a restore, so it stays as it is. Finish the"
-                            + " upgrade: from format version " + FormatGate.SUPERSEDED_HISTORIES.since()
-                            + " on, brokers keep it and start a new backup");
+            throw needsUpgrade();
         }
         LOG.warn(
                 "{}: starting a new backup, because the old one has records that the log has lost."

@@ -40,12 +40,22 @@ public final class Folders {
 
     /** Stores a revision, and then deletes the earlier ones. Returns whether it is the newest. */
     public boolean save(String folder, Revision revision, Consumer<ByteBuf> writer) throws ObjectStoreException {
+        put(folder + revision, writer);
+        return deleteBefore(folder, revision);
+    }
+
+    /** Stores a state of another history where no save deletes it. Returns its key. */
+    public String saveSuperseded(String folder, long nowMs, Consumer<ByteBuf> writer) throws ObjectStoreException {
+        String key = folder + Superseded.name(nowMs, Revision.ONLY);
+        put(key, writer);
+        return key;
+    }
+
+    private void put(String key, Consumer<ByteBuf> writer) throws ObjectStoreException {
         ByteBuf out = Unpooled.buffer().writeInt(MAGIC).writeInt(0).writeShort(VERSION);
         writer.accept(out);
         out.setInt(Integer.BYTES, crcOf(out));
-        String key = folder + revision;
         store.put(key, ObjectStore.Content.of(ByteBufUtil.getBytes(out)));
-        return deleteBefore(folder, revision);
     }
 
     /** Copies a revision of another history to where no save deletes it. */
@@ -140,7 +150,7 @@ public final class Folders {
                 : Optional.of(read(Superseded.choose(revisions, supersededMs), reader));
     }
 
-    <T> T read(Listed object, Function<ByteBuf, T> reader) throws ObjectStoreException, CorruptObjectException {
+    public <T> T read(Listed object, Function<ByteBuf, T> reader) throws ObjectStoreException, CorruptObjectException {
         String key = object.key();
         if (object.size() < HEADER_BYTES || object.size() > MAX_BYTES) {
             throw new CorruptObjectException(key, "has " + object.size() + " bytes");

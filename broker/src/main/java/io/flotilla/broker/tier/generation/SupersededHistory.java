@@ -2,10 +2,13 @@ package io.flotilla.broker.tier.generation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.CorruptObjectException;
@@ -13,7 +16,9 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -37,22 +42,35 @@ public record SupersededHistory(RestorePoint point, List<String> otherKeys) {
 
     /** When a partition's histories were superseded, oldest first. */
     public static List<Long> times(ObjectStore store, Origin origin) throws ObjectStoreException {
+        return List.copyOf(list(store, origin).keySet());
+    }
+
+    /** The object that describes each history, by the time at which it was superseded. */
+    public static NavigableMap<Long, Listed> list(ObjectStore store, Origin origin) throws ObjectStoreException {
+        NavigableMap<Long, Listed> histories = new TreeMap<>();
+        Folders folders = new Folders(store);
+        folders.listAll(Backups.manifestFolder(origin)).forEach(each -> histories.put(Superseded.timeOf(each), each));
+        histories.remove(Superseded.NONE);
+
         String folder = folder(origin);
-        return new Folders(store)
-                .listAll(folder).stream()
-                        .map(object -> object.key().substring(folder.length()).split("/", -1)[0])
-                        .filter(time -> time.matches("\\d{1,18}"))
-                        .map(Long::valueOf)
-                        .sorted()
-                        .toList();
+        for (Listed object : folders.listAll(folder)) {
+            String time = object.key().substring(folder.length()).split("/", -1)[0];
+            if (time.matches("\\d{1,18}")) {
+                histories.put(Long.valueOf(time), object);
+            }
+        }
+        return histories;
     }
 
     /** Throws {@link CorruptObjectException} if the history is corrupt or missing. */
     public static SupersededHistory read(ObjectStore store, Origin origin, long timeMs) throws IOException {
-        String folder = folder(origin, timeMs);
+        Listed object = list(store, origin).get(timeMs);
+        if (object == null) {
+            throw new CorruptObjectException(folder(origin, timeMs), "is missing");
+        }
+        boolean isManifest = Superseded.timeOf(object) != Superseded.NONE;
         return new Folders(store)
-                .newest(folder, SupersededHistory::decode)
-                .orElseThrow(() -> new CorruptObjectException(folder, "is missing"));
+                .read(object, isManifest ? SupersededHistory::decodeManifest : SupersededHistory::decode);
     }
 
     /** The keys of the objects of all histories that were superseded after a time. */
@@ -75,7 +93,16 @@ public record SupersededHistory(RestorePoint point, List<String> otherKeys) {
     }
 
     public static void delete(ObjectStore store, Origin origin, long timeMs) throws ObjectStoreException {
-        store.delete(List.of(folder(origin, timeMs) + Revision.ONLY));
+        Listed object = list(store, origin).get(timeMs);
+        if (object != null) {
+            store.delete(List.of(object.key()));
+        }
+    }
+
+    /** Before format version 8, a tiered history is only a superseded revision of the manifest. */
+    private static SupersededHistory decodeManifest(ByteBuf in) {
+        return new SupersededHistory(
+                new RestorePoint(SavedPartition.read(in), SavedGeneration.NONE, List.of()), List.of());
     }
 
     private void encode(ByteBuf out) {
