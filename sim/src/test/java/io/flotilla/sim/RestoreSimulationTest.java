@@ -51,6 +51,12 @@ class RestoreSimulationTest {
                 .isEmpty();
     }
 
+    @Tag("ci")
+    @Test
+    void olderSnapshotsFollowARecoveredLeaderThatHasTrimmedItsLog() {
+        assertThat(failure(1_440_065, new RestorePlan(4, Copies.DISTANT_SNAPSHOTS, Store.TIERS, true, Undo.ONE_BY_ONE))).isEmpty();
+    }
+
     /** Prints each result at once, so that a long run shows its progress. */
     private static Optional<String> failure(long seed, RestorePlan plan) {
         SimOptions options = Seeds.options(seed);

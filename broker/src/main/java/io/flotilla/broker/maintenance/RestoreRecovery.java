@@ -229,6 +229,7 @@ public final class RestoreRecovery {
                             if (failure == null && response.errorCode() == ErrorCode.NONE.code()) {
                                 recoveredNanos = clock.nanoTime();
                                 recovered.incrementAndGet();
+                                candidate.copies().stream().filter(copy -> copy.state() == State.ROLLED_BACK && !copy.equals(chosen)).forEach(copy -> tellToYield(id, copy));
                             } else {
                                 hasFailed = true;
                                 LOG.debug("{} was not recovered: {}", replica.name(), response, failure);
@@ -236,6 +237,16 @@ public final class RestoreRecovery {
                             return null;
                         },
                         loop);
+    }
+
+    /**
+     * The copy only lags, but cannot tell that from a leader that has trimmed its log and sends a snapshot. It would refuse that leader,
+     * as it still does if this request fails; health then asks for an operator.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void tellToYield(PartitionId id, Copy copy) {
+        var request = new ForceReplicaRequest(id.topicId(), id.partition(), ReplicaCodes.YIELD_TERM, 0, 0);
+        brokers.askBroker(copy.broker(), ApiKey.FORCE_REPLICA, request);
     }
 
     private static NodeSet nodes(Collection<Integer> ids) {
