@@ -54,7 +54,8 @@ class RestoreSimulationTest {
     @Tag("ci")
     @Test
     void olderSnapshotsFollowARecoveredLeaderThatHasTrimmedItsLog() {
-        assertThat(failure(1_440_065, new RestorePlan(4, Copies.DISTANT_SNAPSHOTS, Store.TIERS, true, Undo.ONE_BY_ONE))).isEmpty();
+        assertThat(failure(1_440_065, new RestorePlan(4, Copies.DISTANT_SNAPSHOTS, Store.TIERS, true, Undo.ONE_BY_ONE)))
+                .isEmpty();
     }
 
     /** Prints each result at once, so that a long run shows its progress. */

@@ -8,6 +8,7 @@ import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.sim.workloads.TierWorkload;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeBrokerStatusRequest;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
@@ -149,6 +150,57 @@ class RestoredClusterTest {
         assertThat(awaitInSync("t", 3)).isEqualTo(end);
         assertThat(recovered(3)).isZero();
         assertThat(strays(3)).anyMatch(name -> name.startsWith("t-0"));
+    }
+
+    @Test
+    void olderSnapshotsRepeatNoTermOfTheNewest() {
+        begin(3);
+        snapshot(1);
+        snapshot(2);
+        SimBroker former = cluster.broker(cluster.leaderOf("t-0"));
+        former.stop();
+        cluster.runUntil(() -> !former.isRunning());
+        former.start();
+        put("t", "key", "original");
+        cluster.run(1_000);
+        writeForSeconds(5);
+        snapshot(3);
+        restore(1, 2, 3);
+        start(1, 2);
+        IntStream.range(0, 20).forEach(i -> put("t", "key", "restored"));
+
+        supervise(25);
+
+        awaitInSync("t", 3);
+        assertThat(records(3)).isEqualTo(records(1)).isEqualTo(records(2));
+        assertThat(records(3))
+                .filteredOn(record -> record.contains("=restored"))
+                .hasSize(20);
+    }
+
+    @Test
+    void theOriginalsOfTwoReplicasThatReturnOneByOneAreNotTruncated() {
+        cluster.start(3);
+        cluster.createTopic("t", 1, 2);
+        snapshotInTurn(1, 2, 3);
+        long end = writeForSeconds(4);
+        Map<Integer, MemoryFileSystem> originals = new HashMap<>();
+        IntStream.of(1, 2, 3)
+                .forEach(id -> originals.put(id, cluster.broker(id).disk().snapshot()));
+        restoreAndStart(1, 2, 3);
+        awaitInSync("t", 2);
+        awaitReady(3);
+        writeForSeconds(4);
+        snapshots.putAll(originals);
+
+        for (int id = 1; id <= 3; id++) {
+            restore(id);
+            supervise(10);
+        }
+
+        assertThat(List.of(1, 2))
+                .allMatch(id -> replica(id, "t").logEndOffset() == end
+                        || strays(id).stream().anyMatch(name -> name.startsWith("t-0")));
     }
 
     @Test
@@ -471,6 +523,26 @@ class RestoredClusterTest {
         IntStream.of(ids).forEach(id -> cluster.broker(id).start());
     }
 
+    /** Starts three brokers, and restarts those that exit or ask for it. */
+    private void supervise(int seconds) {
+        for (int id = 1; id <= 3; id++) {
+            SimBroker broker = cluster.broker(id);
+            broker.observe(() -> {
+                if (broker.isRunning() && ScriptedCluster.asksForRestart(broker)) {
+                    broker.stop();
+                }
+            });
+        }
+        for (int second = 0; second < seconds; second++) {
+            start(1, 2, 3);
+            cluster.run(1_000);
+        }
+    }
+
+    private List<String> records(int broker) {
+        return BackupCluster.records(replica(broker, "t"), cluster::runUntil);
+    }
+
     private void awaitReady(int brokers) {
         IntStream.rangeClosed(1, brokers).forEach(id -> cluster.runUntil(cluster.broker(id)::isReady));
     }
@@ -524,8 +596,7 @@ class RestoredClusterTest {
     }
 
     private boolean hasDeletedKey(int broker) {
-        return BackupCluster.records(replica(broker, "t"), cluster::runUntil).stream()
-                .anyMatch(record -> record.contains(" deleted="));
+        return records(broker).stream().anyMatch(record -> record.contains(" deleted="));
     }
 
     private int recovered(int brokers) {

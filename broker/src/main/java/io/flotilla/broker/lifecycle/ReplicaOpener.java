@@ -30,6 +30,7 @@ import io.flotilla.raft.core.ConfigurationAt;
 import io.flotilla.raft.core.DurableState;
 import io.flotilla.raft.core.LostTail;
 import io.flotilla.raft.core.RaftOptions;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.raft.core.TermStart;
 import io.flotilla.raft.message.ConfigurationCodec;
 import io.flotilla.raft.pacing.IntakeBudget;
@@ -306,7 +307,8 @@ public final class ReplicaOpener {
                         MAX_INFLIGHT_APPENDS,
                         maxWindowBytes(),
                         rules.maxUnsettledBytes(),
-                        leaseMs * 1_000_000L),
+                        leaseMs * 1_000_000L,
+                        RecoveryTerms.MAX_SKIPPED_AFTER_RESTART),
                 found,
                 environment.random().newGenerator(),
                 rules.raft(),

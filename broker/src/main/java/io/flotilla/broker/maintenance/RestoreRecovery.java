@@ -229,7 +229,9 @@ public final class RestoreRecovery {
                             if (failure == null && response.errorCode() == ErrorCode.NONE.code()) {
                                 recoveredNanos = clock.nanoTime();
                                 recovered.incrementAndGet();
-                                candidate.copies().stream().filter(copy -> copy.state() == State.ROLLED_BACK && !copy.equals(chosen)).forEach(copy -> tellToYield(id, copy));
+                                candidate.copies().stream()
+                                        .filter(copy -> copy.state() == State.ROLLED_BACK && !copy.equals(chosen))
+                                        .forEach(copy -> tellToYield(id, copy));
                             } else {
                                 hasFailed = true;
                                 LOG.debug("{} was not recovered: {}", replica.name(), response, failure);

@@ -123,7 +123,7 @@ final class Election {
      */
     void askVotes(boolean transfer) {
         int former = transfer ? replica.leaderId() : RaftCore.NO_NODE;
-        replica.enterTerm(replica.term() + 1);
+        replica.enterTerm(replica.nextTerm());
         replica.voteFor(replica.id());
         replica.become(Role.CANDIDATE, RaftCore.NO_NODE);
         openPoll();

@@ -98,10 +98,13 @@ final class Following {
             return conflictAt(index, snapshot.lastTerm());
         }
         if (message instanceof AppendRequest request) {
-            // Without a recovery, Raft truncates what is uncommitted. One of two voters has helped to elect the leader,
-            // so it stops.
+            // Raft truncates what is uncommitted. But two voters' logs conflict only after a restore, and the commit
+            // mark may be old.
             boolean isPair = replica.configuration().voters().size() == 2;
-            return conflictUpTo(missedRecovery ? log.lastIndex() : isPair ? 0 : log.commitIndex(), request);
+            LogConflict conflict =
+                    conflictUpTo(missedRecovery || isPair ? log.lastIndex() : log.commitIndex(), request);
+            // One of two voters has helped to elect the leader, so it stops.
+            return conflict != null && conflict.committed() && isPair && !missedRecovery ? null : conflict;
         }
         return null;
     }

@@ -12,6 +12,8 @@ package io.flotilla.raft.core;
  *     refuses more
  * @param leaseNanos how long voters that confirm a leader elect no other, so that it may answer reads without asking; 0 for
  *     no leases. The same on all members. Needs {@link RaftCore#time}.
+ * @param maxSkippedTerms how many terms a restarted replica may skip if it stands before it has met a leader; 0 for none. Restored
+ *     voters would otherwise repeat a term that a newer snapshot has, and equal terms and indexes would hide different entries.
  */
 public record RaftOptions(
         int nodeId,
@@ -19,7 +21,8 @@ public record RaftOptions(
         int maxInflightAppends,
         long maxInflightBytes,
         long maxUnsettledBytes,
-        long leaseNanos) {
+        long leaseNanos,
+        int maxSkippedTerms) {
     /** Checks that every limit lets something through. */
     public RaftOptions {
         if (nodeId < 0
@@ -27,13 +30,14 @@ public record RaftOptions(
                 || maxInflightAppends < 1
                 || maxInflightBytes < 1
                 || maxUnsettledBytes < 1
-                || leaseNanos < 0) {
+                || leaseNanos < 0
+                || maxSkippedTerms < 0) {
             throw new IllegalArgumentException("limits must be positive, the node id not negative");
         }
     }
 
     /** Sizes that suit a partition: 64 appends and 16 MiB in flight per follower, 64 MiB unsettled, no leases. */
     public static RaftOptions defaults(int nodeId, int electionTimeoutTicks) {
-        return new RaftOptions(nodeId, electionTimeoutTicks, 64, 16L << 20, 64L << 20, 0);
+        return new RaftOptions(nodeId, electionTimeoutTicks, 64, 16L << 20, 64L << 20, 0, 0);
     }
 }

@@ -15,6 +15,9 @@ public final class RecoveryTerms {
     /** A recovery skips at least this many terms. The lost voters may have used up to half of them. */
     static final int SKIPPED = 1_000;
 
+    /** For {@link RaftOptions#maxSkippedTerms}. Several such skips in a row still look like no recovery. */
+    public static final int MAX_SKIPPED_AFTER_RESTART = 64;
+
     /** The time since 1970 in this unit grows faster than a group's terms, and fits a term until 2106. */
     private static final long TERM_MS = 2_000;
 

@@ -26,6 +26,9 @@ final class Replica {
     private boolean incomplete;
     private long nowNanos;
 
+    /** The log has earlier terms, and since the start no leader has shown that the group used no later ones. */
+    private boolean mayRepeatTerms;
+
     Replica(RaftOptions options, DurableState found, SafetyRules rules, long newIncarnation) {
         this.newIncarnation = newIncarnation;
         this.options = options;
@@ -35,6 +38,7 @@ final class Replica {
         this.incomplete = found.incomplete();
         this.lostTail = found.lostTail();
         int term = found.hardState().term();
+        this.mayRepeatTerms = log.lastTerm() > 0;
         this.outbox = new Outbox(isFoundOut ? new HardState(term, RaftCore.NO_NODE) : found.hardState(), rules);
         this.hardState = isFoundOut ? new HardState(term, HardState.FORGOTTEN) : found.hardState();
     }
@@ -80,6 +84,17 @@ final class Replica {
     void become(Role newRole, int newLeaderId) {
         role = newRole;
         leaderId = newLeaderId;
+        mayRepeatTerms &= newRole != Role.CANDIDATE && newLeaderId == RaftCore.NO_NODE;
+    }
+
+    /** The term in which to stand; see {@link RaftOptions#maxSkippedTerms}. */
+    int nextTerm() {
+        int max = options.maxSkippedTerms();
+        if (!mayRepeatTerms || max == 0 || configuration().voters().size() < 2) {
+            return term() + 1;
+        }
+        // The least skip passes ordinary elections. The random rest keeps two restarts from one state apart.
+        return term() + 1 + max - Math.floorMod(newIncarnation, max - max / 4);
     }
 
     void forgetLeader() {

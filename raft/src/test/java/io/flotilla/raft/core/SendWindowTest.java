@@ -16,7 +16,7 @@ class SendWindowTest {
     private static final int APPEND_BYTES = MIB / 2;
     private static final long MILLIS = 1_000_000;
 
-    private final RaftCore core = LoneCore.leader(new RaftOptions(1, 10, 128, 32 * MIB, 1 << 30, 0));
+    private final RaftCore core = LoneCore.leader(new RaftOptions(1, 10, 128, 32 * MIB, 1 << 30, 0, 0));
     private final Queue<Acknowledgement> underWay = new ArrayDeque<>();
     private long now;
     private long lineFreeAt;

@@ -48,7 +48,7 @@ final class SimCluster {
     }
 
     RaftOptions options(int id) {
-        return new RaftOptions(id, ELECTION_TICKS, 3, 1 << 20, 1 << 30, leases.applyAsLong(id));
+        return new RaftOptions(id, ELECTION_TICKS, 3, 1 << 20, 1 << 30, leases.applyAsLong(id), 0);
     }
 
     /** What the clock of a node says. */

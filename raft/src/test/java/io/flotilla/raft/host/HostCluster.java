@@ -228,7 +228,7 @@ final class HostCluster {
 
         Member open(int number, RaftGroup.Options options, DurableState found) {
             Member member = new Member(new MemoryStorage(queue::add, allocator, budget));
-            RaftOptions limits = new RaftOptions(id, ELECTION_TICKS, 64, 1 << 24, 1 << 26, leaseNanos);
+            RaftOptions limits = new RaftOptions(id, ELECTION_TICKS, 64, 1 << 24, 1 << 26, leaseNanos, 0);
             RaftCore core = new RaftCore(limits, found, new Random(id * 31L + number));
             member.group = host.open(groupId(number), core, member.storage, member, options);
             member.storage.attach(member.group);
