@@ -26,6 +26,8 @@ RUN mkdir -p /etc/flotilla /var/lib/flotilla /var/lib/kafka/data && chown -R ${U
 USER ${USER_ID}
 VOLUME /var/lib/flotilla
 WORKDIR /var/lib/flotilla
+# Where commands unpack native libraries if /tmp is read-only or noexec.
+ENV XDG_CACHE_HOME=/var/lib/flotilla/.cache
 
 # Clients and brokers; metrics and health.
 EXPOSE 9092 9644

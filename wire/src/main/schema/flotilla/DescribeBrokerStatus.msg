@@ -13,6 +13,8 @@ response
     remainingMs  int64       # by the broker's clock; negative once it has expired
     lifetimeMs   int64       # from the start of its validity to the end
     reloadFailure string     # why the listener's files are unusable now; empty if they load
+    chains       bytes tag 0 # the certificates in use, as concatenated DER; empty unless other brokers call this listener
+    authorities  bytes tag 1 # the trust store in use, likewise; empty unless links use it and it has at most 32 certificates
   connections    int32       # those that count toward max.connections
   maxConnections int32
   maxPerHost     int32       # max.connections.per.ip
@@ -50,4 +52,5 @@ response
     limit        int64
     largestSubject string    # the subject that uses most; empty if the user may not read it, or if each uses as much
     largestUsed  int64       # what that subject uses, also if it has no name here; 0 if each uses as much
+  codecFailures  []string    tag 15  # a clause for each codec whose native library does not load
   recoveredAfterRestore int32 tag 20   # the partitions that it had continue from their most complete copies; 0 after a day

@@ -84,6 +84,28 @@ class TieredTopicCommandsTest extends CommandFixture {
         assertThat(output("partition explain history-0")).contains("its tiered records cannot be read", reason);
     }
 
+    @Test
+    void healthReportsABrokerWithoutAStoreOnlyWhileATopicNeedsOne() throws Exception {
+        output("topic create plain -p 1");
+        output("topic create saved -p 1 -c backup.enable=true");
+        broker.shutdown();
+        broker = Broker.start(BrokerConfig.of(Map.of(
+                "node.id",
+                "1",
+                "listeners",
+                "PLAINTEXT://" + address,
+                "metrics.listener",
+                FreePorts.address(),
+                "log.dirs",
+                dir.resolve("data").toString())));
+        broker.ready().get(60, TimeUnit.SECONDS);
+
+        assertThat(run("cluster health")).isEqualTo(3);
+        assertThat(out()).contains("topic saved is tiered or backed up, but the broker has no store");
+        output("topic delete saved --yes");
+        Await.until("the cluster is healthy", () -> run("cluster health") == 0);
+    }
+
     private void fill() {
         output(
                 "topic create history -p 1 -c segment.bytes=20000 -c remote.storage.enable=true -c local.retention.ms=1");

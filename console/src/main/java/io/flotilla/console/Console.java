@@ -169,10 +169,10 @@ public final class Console implements AutoCloseable {
         ClientSecurity.Tls trust = tls == null || !listener.protocol().usesTls()
                 ? null
                 : new ClientSecurity.Tls(
-                        identity.vouchedUser() == null
-                                ? tls.engines().anonymousClient()
-                                : tls.engines().clientWithOwnKey(),
-                        listener.settings().get(TlsProperties.VERIFY_HOST_NAMES));
+                        () -> tls.localClient(identity.vouchedUser() != null),
+                        listener.settings().get(TlsProperties.VERIFY_HOST_NAMES),
+                        List.of(),
+                        List.of());
         ClientProfile profile = new ClientProfile(
                 ToolClientIds.CONSOLE, MAX_RESPONSE_BYTES, new ClientSecurity(trust, identity.login()), relay);
         return KafkaClient.connect(listener.advertised(), profile, CONNECT_TIMEOUT_MS);

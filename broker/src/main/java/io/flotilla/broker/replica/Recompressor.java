@@ -6,6 +6,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.BatchFault;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.InvalidBatchException;
+import io.flotilla.wire.record.NativeCodecs;
 import io.flotilla.wire.record.Recompression;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
@@ -78,10 +79,17 @@ public final class Recompressor {
         } catch (OutOfMemoryError e) {
             // Memory outside the heap is bounded, and clients retry this error.
             return new Result(null, ProduceResult.failed(ErrorCode.KAFKA_STORAGE_ERROR, e.getMessage()));
-        } catch (RuntimeException | LinkageError e) {
-            // A codec's native library may fail to load. The partition's later batches wait for this result.
+        } catch (LinkageError e) {
+            return new Result(null, codecUnavailable(e));
+        } catch (RuntimeException e) {
+            // The partition's later batches wait for this result.
             return new Result(null, ProduceResult.failed(ErrorCode.UNKNOWN_SERVER_ERROR, "cannot recompress: " + e));
         }
+    }
+
+    /** Returns the refusal of a batch that needs a codec whose native library does not load. */
+    public static ProduceResult codecUnavailable(LinkageError error) {
+        return ProduceResult.failed(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, NativeCodecs.explain(error));
     }
 
     private static ByteBuf rewrite(RecordBatch batch, Compression codec, int level, ReplicaView replica) {

@@ -7,6 +7,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.net.NativeLibraries;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Version;
@@ -73,6 +74,7 @@ public final class StartCommand implements Callable<Integer> {
         Optional<ConsoleSettings> console = ConsoleSettings.of(config);
         startLog(config);
         CompilerPriority.lower(Path.of("/proc/self"), Integer.getInteger("flotilla.compiler.nice", 0));
+        NativeLibraries.check(!config.listeners().withTls().isEmpty());
         Broker broker;
         try {
             broker = Broker.start(config);

@@ -92,7 +92,7 @@ public final class ClientKeys {
             warnings.accept("presenting no certificate: " + offer.keyProblem());
         }
         boolean verifiesHostName = verifies && !"".equals(properties.get(TlsProperties.VERIFY_HOST_NAMES.name()));
-        return new ClientSecurity.Tls(context, verifiesHostName, offer.versions(), offer.suites());
+        return new ClientSecurity.Tls(() -> context, verifiesHostName, offer.versions(), offer.suites());
     }
 
     private boolean verifies() throws IOException {

@@ -23,19 +23,24 @@ public record ClientSecurity(@Nullable Tls tls, @Nullable Login login) {
     /**
      * The settings of TLS.
      *
-     * @param context the trusted authorities, and the client's certificate if it has one
+     * @param contexts gives each new connection the trusted authorities, and the client's certificate if it has one
      * @param verifiesHostName whether a broker's certificate must name the host that the client dialed
      * @param versions the versions of TLS to offer; empty for the context's
      * @param suites the cipher suites to offer; empty for the context's
      */
-    public record Tls(SSLContext context, boolean verifiesHostName, List<String> versions, List<String> suites) {
+    public record Tls(
+            Supplier<SSLContext> contexts, boolean verifiesHostName, List<String> versions, List<String> suites) {
         public Tls(SSLContext context, boolean verifiesHostName) {
-            this(context, verifiesHostName, List.of(), List.of());
+            this(() -> context, verifiesHostName, List.of(), List.of());
+        }
+
+        public SSLContext context() {
+            return contexts.get();
         }
 
         /** Returns the parameters for one connection. */
         public SSLParameters parameters() {
-            SSLParameters parameters = context.getDefaultSSLParameters();
+            SSLParameters parameters = context().getDefaultSSLParameters();
             if (verifiesHostName) {
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");
             }

@@ -164,6 +164,13 @@ final class BrokerChecks {
         return Stream.of(new Finding(Kind.STORE_UNREACHABLE, message));
     }
 
+    static Stream<Finding> codecs(ClusterState cluster) {
+        return cluster.brokers().stream().flatMap(broker -> broker.status().codecFailures().stream()
+                .map(failure -> new Finding(
+                        Kind.CODEC_UNAVAILABLE,
+                        "Broker %d refuses batches of one codec: %s".formatted(broker.id(), failure))));
+    }
+
     static Stream<Finding> plannedWork(ClusterState cluster) {
         return cluster.balance().stream()
                 .flatMap(status -> status.brokers().stream())

@@ -63,6 +63,11 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         CERTIFICATE_RENEWAL_DUE(Severity.INFO, Kind.RENEW),
         CERTIFICATE_UNUSABLE(
                 Severity.WARNING, "Repair the files. The broker keeps its old certificate, but cannot restart."),
+        CERTIFICATE_UNTRUSTED(
+                Severity.WARNING, "Add the authority to every broker's trust store; see docs/operate/tls.md."),
+        CODEC_UNAVAILABLE(
+                Severity.WARNING,
+                "Restart it with -Djava.io.tmpdir=DIR in FLOTILLA_OPTS, for a directory that allows execution."),
         CONNECTIONS_FULL(
                 Severity.WARNING,
                 "Find the client with `flotilla client list`, or raise the limit with `flotilla cluster config set`."),

@@ -35,6 +35,10 @@ final class ListenerChecks {
                         unusableFiles(broker).map(message -> new Finding(Kind.CERTIFICATE_UNUSABLE, message))));
     }
 
+    static Stream<Finding> trust(ClusterState cluster) {
+        return PeerTrust.of(cluster).map(distrust -> new Finding(Kind.CERTIFICATE_UNTRUSTED, distrust.message()));
+    }
+
     /** Says why a broker may not return after a stop. Open links outlive a certificate, but new ones need those of both ends. */
     static List<String> restartObstacles(ClusterState cluster, int id) {
         Stream<String> unusable =
@@ -45,7 +49,8 @@ final class ListenerChecks {
         Stream<String> expired = cluster.brokers().stream().flatMap(broker -> broker.status().certificates().stream()
                 .filter(certificate -> certificate.betweenBrokers() && expiresWithin(RESTART_TIME, certificate))
                 .map(certificate -> expiry(broker, certificate)));
-        return Stream.concat(unusable, expired).toList();
+        Stream<String> untrusted = PeerTrust.of(cluster, id).map(PeerTrust.Distrust::message);
+        return Stream.concat(unusable, Stream.concat(expired, untrusted)).toList();
     }
 
     private static Duration warningPeriod(Certificate certificate) {

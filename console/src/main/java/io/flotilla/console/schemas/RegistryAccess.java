@@ -5,18 +5,13 @@ import io.flotilla.broker.config.ConfigException;
 import io.flotilla.broker.config.properties.ConsoleProperties;
 import io.flotilla.broker.config.read.Secret;
 import io.flotilla.broker.http.server.RelayedAddress;
-import io.flotilla.broker.net.tls.KeySource;
-import io.flotilla.broker.net.tls.KeyStores;
 import io.flotilla.broker.net.tls.ListenerTls;
-import io.flotilla.broker.net.tls.StorePassword;
-import io.flotilla.broker.net.tls.TlsEngines;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.client.connection.ClientSecurity;
 import io.flotilla.client.records.Decoder;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Refusal;
 import io.flotilla.console.web.Visit;
-import io.flotilla.log.fs.JdkFileSystem;
 import io.flotilla.schemas.client.RecordDecoder;
 import io.flotilla.schemas.client.RegistryClient;
 import io.flotilla.schemas.client.RegistryException;
@@ -59,14 +54,13 @@ public final class RegistryAccess {
     private final List<String> urls;
     private final boolean outside;
     private final Map<String, String> outsideHeaders;
-    private final @Nullable SSLContext outsideTrust;
+    private final @Nullable TrustFile outsideTrust;
     private final @Nullable ListenerTls ownTls;
 
-    /** Made on first use, and again when the listener's certificate changes. */
+    /** Made on first use, and again when the certificate or the trust store changes. */
     private @Nullable RegistryHttp http;
 
-    private @Nullable TlsEngines trusted;
-    private boolean hasOwnKey;
+    private @Nullable SSLContext trusted;
 
     /** Why the lookup of a topic's subjects failed; null if it did not. */
     private static final class Failure {
@@ -77,7 +71,7 @@ public final class RegistryAccess {
             List<String> urls,
             boolean outside,
             Map<String, String> outsideHeaders,
-            @Nullable SSLContext outsideTrust,
+            @Nullable TrustFile outsideTrust,
             @Nullable ListenerTls ownTls) {
         this.urls = urls;
         this.outside = outside;
@@ -113,26 +107,12 @@ public final class RegistryAccess {
             Map<String, String> headers = token != null
                     ? Map.of("Authorization", RegistryUrls.bearer(token.reveal()))
                     : userInfo != null ? Map.of("Authorization", RegistryUrls.basic(userInfo.reveal())) : Map.of();
-            return Optional.of(new RegistryAccess(urls.bases(), true, headers, trust(config), null));
+            String file = config.get(ConsoleProperties.REGISTRY_TRUSTSTORE);
+            TrustFile trust = file == null ? null : new TrustFile(file);
+            return Optional.of(new RegistryAccess(urls.bases(), true, headers, trust, null));
         } catch (IllegalArgumentException | IOException | GeneralSecurityException e) {
             throw new ConfigException(List.of("console.schema.registry.*: " + e.getMessage()));
         }
-    }
-
-    private static @Nullable SSLContext trust(BrokerConfig config) throws IOException, GeneralSecurityException {
-        String file = config.get(ConsoleProperties.REGISTRY_TRUSTSTORE);
-        if (file == null) {
-            return null;
-        }
-        KeySource source = KeySource.read(file, ConsoleProperties.REGISTRY_TRUSTSTORE.name(), new JdkFileSystem());
-        StorePassword none = new StorePassword("a PEM file instead", null);
-        var authorities = KeyStores.authorities(source, none);
-        if (authorities.isEmpty()) {
-            throw new IOException(KeyStores.whyEmpty(source, none));
-        }
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, KeyStores.trusting(authorities).getTrustManagers(), null);
-        return context;
     }
 
     public boolean isOn() {
@@ -230,14 +210,11 @@ public final class RegistryAccess {
 
     /** A registry may demand a certificate. The broker's goes only with a header that names the user. */
     private synchronized RegistryHttp http(boolean withOwnKey) {
-        TlsEngines current = ownTls == null ? null : ownTls.engines();
-        if (http == null || !Objects.equals(current, trusted) || withOwnKey != hasOwnKey) {
-            SSLContext context = current == null
-                    ? outsideTrust
-                    : withOwnKey ? current.clientWithOwnKey() : current.anonymousClient();
+        SSLContext context =
+                ownTls != null ? ownTls.localClient(withOwnKey) : outsideTrust == null ? null : outsideTrust.current();
+        if (http == null || !Objects.equals(context, trusted)) {
             http = new RegistryHttp(urls, context, TIMEOUT);
-            hasOwnKey = withOwnKey;
-            trusted = current;
+            trusted = context;
         }
         return http;
     }

@@ -86,6 +86,28 @@ final class LauncherTest {
                 .doesNotContain(script);
     }
 
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void nativeLibrariesGoToACacheIfTheTemporaryDirectoryCannotHoldThem() {
+        String unusable = "JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=missing";
+        String cache = "-Djava.io.tmpdir=" + home + "/cache/flotilla-tmp";
+        assertThat(version(unusable, "CACHE_DIRECTORY=" + home + "/cache")).contains(cache);
+        assertThat(version(unusable, "XDG_CACHE_HOME=" + home + "/cache")).contains(cache);
+        assertThat(version("JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=lib", "XDG_CACHE_HOME=" + home + "/cache"))
+                .doesNotContain("java.io.tmpdir");
+        assertThat(version(unusable)).doesNotContain("java.io.tmpdir");
+    }
+
+    private String version(String... variables) {
+        return Command.of("env", "-i", "PATH=" + home.resolve("tools/bin") + ":" + System.getenv("PATH"))
+                .and(variables)
+                .and("bin/flotilla", "version")
+                .in(home)
+                .run()
+                .orFail()
+                .output();
+    }
+
     private String atTerminal(String line) {
         String path = "PATH=" + home.resolve("tools/bin") + ":" + System.getenv("PATH");
         return Command.of("env", "-i", path, "SHELL=/bin/bash", "script", "-qec", line, "/dev/null")

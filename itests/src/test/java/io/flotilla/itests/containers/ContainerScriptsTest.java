@@ -69,10 +69,9 @@ class ContainerScriptsTest {
     }
 
     @Test
-    void itWarnsOfATemporaryDirectoryThatCannotHoldNativeCode() throws IOException {
-        assertThat(script("entrypoint").run().orFail().errors()).isEmpty();
-        write("proc/self/mountinfo", "52 42 0:60 / /tmp rw,nosuid,nodev,noexec,relatime - tmpfs tmpfs rw\n");
-        assertThat(script("entrypoint").run().orFail().errors()).contains("--tmpfs /tmp:exec");
+    void theDataVolumeCanHoldNativeLibraries() throws IOException {
+        install("flotilla", "#!/bin/sh\necho \"$XDG_CACHE_HOME\"\n");
+        assertThat(started()).containsExactly("/var/lib/flotilla/.cache");
     }
 
     @Test

@@ -67,7 +67,7 @@ class ListenerRunbooksTest {
         awaitHealth(0, "PEERS of broker 2 depends on the certificate CN=P_384");
         issue(2, Duration.ofHours(12));
         awaitHealth(3, "which expires at", "stopped now: 1, 2, 3");
-        issue(2, Duration.ofHours(-1));
+        issue(2, Duration.ofSeconds(5));
         awaitHealth(4, "which expired at", "No broker can be stopped");
         assertThat(run(3, "cluster health --can-stop 3")).contains("may not be able to return", "of broker 2");
         write("2.pem", "half a file");
@@ -77,6 +77,33 @@ class ListenerRunbooksTest {
         awaitHealth(0, "stopped now: 1, 2, 3");
         brokers.remove(2).shutdown();
         brokers.put(2, Broker.start(configs.get(2)));
+        awaitHealth(0, "stopped now: 1, 2, 3");
+    }
+
+    @Tag("full")
+    @Test
+    void aChangeOfAuthorityIsHealthyOnlyInTheRightOrder() throws Exception {
+        Authority next = Authority.root(Kind.P_521);
+        write("ca.pem", rootValidFor(YEAR));
+        for (int id = 1; id <= 3; id++) {
+            issue(id, YEAR);
+        }
+        start(3, "SSL");
+        write("1.pem", withoutRoot(next.signingFor(YEAR).issue(Kind.P_384)));
+        awaitHealth(3, "links between brokers would fail", "stopped now: 2, 3");
+
+        String nextRoot = rootValidFor(next, YEAR);
+        write("ca.pem", rootValidFor(YEAR) + nextRoot);
+        awaitHealth(0, "stopped now: 1, 2, 3");
+
+        // Broker 1 no longer needs the old authority for itself, but for the others.
+        write("ca.pem", nextRoot);
+        awaitHealth(3, "of broker 2 will fail: its authority is not in the trust store of broker 1");
+        assertThat(run(3, "cluster health --can-stop 1")).contains("New links to listener PEERS of broker 3");
+
+        for (int id = 2; id <= 3; id++) {
+            write(id + ".pem", withoutRoot(next.signingFor(YEAR).issue(Kind.P_384)));
+        }
         awaitHealth(0, "stopped now: 1, 2, 3");
     }
 
@@ -159,7 +186,12 @@ class ListenerRunbooksTest {
     }
 
     private static String rootValidFor(Duration validity) {
-        Identity renewed = ROOT.signingFor(validity).issue("CN=P_256 root", Kind.P_256.pair(), true);
+        return rootValidFor(ROOT, validity);
+    }
+
+    private static String rootValidFor(Authority root, Duration validity) {
+        Identity renewed = root.signingFor(validity)
+                .issue("CN=" + root.kind() + " root", root.kind().pair(), true);
         return new Identity(renewed.key(), renewed.chain().subList(0, 1)).chainPem();
     }
 

@@ -63,9 +63,14 @@ final class ProduceValidation {
         }
         BatchValidator validator = VALIDATORS.get();
         BatchLimits bounded = compressed ? limits.decompressingAtMost(allowanceBytes) : limits;
-        if (validator.validate(records, bounded, clock.millis(), probe) instanceof BatchCheck.Rejected
-                || validator.isMisnumbered()
-                || finish(records, validator) != null) {
+        BatchCheck check;
+        try {
+            check = validator.validate(records, bounded, clock.millis(), probe);
+        } catch (LinkageError e) {
+            // The worker names the codec that does not load.
+            return false;
+        }
+        if (check instanceof BatchCheck.Rejected || validator.isMisnumbered() || finish(records, validator) != null) {
             allowanceBytes = 0;
             return false;
         }
@@ -88,6 +93,14 @@ final class ProduceValidation {
     }
 
     private Verdict judge(ByteBuf records, ReplicaView replica, @Nullable RecordProbe probe) {
+        try {
+            return validate(records, replica, probe);
+        } catch (LinkageError e) {
+            return new Verdict(null, Recompressor.codecUnavailable(e));
+        }
+    }
+
+    private Verdict validate(ByteBuf records, ReplicaView replica, @Nullable RecordProbe probe) {
         BatchValidator validator = VALIDATORS.get();
         BatchCheck check = validator.validate(records, replica.limits(), clock.millis(), probe);
         if (check instanceof BatchCheck.Rejected first

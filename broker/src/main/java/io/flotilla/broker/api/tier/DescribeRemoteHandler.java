@@ -7,7 +7,6 @@ import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.wire.message.DescribeRemoteRequest;
 import io.flotilla.wire.message.DescribeRemoteResponse;
 import io.flotilla.wire.message.DescribeRemoteResponse.Partition;
@@ -15,16 +14,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** DescribeRemote (32073): whether this broker reaches the object store, and how much its partitions have there. */
 public final class DescribeRemoteHandler implements Handler<DescribeRemoteRequest, DescribeRemoteResponse> {
-    private final RemoteCalls store;
+    private final Supplier<@Nullable String> storeProblem;
     private final MetadataCache metadata;
     private final Replicas replicas;
 
-    public DescribeRemoteHandler(RemoteCalls store, MetadataCache metadata, Replicas replicas) {
-        this.store = store;
+    /** @param storeProblem why this broker cannot use the object store, or null */
+    public DescribeRemoteHandler(Supplier<@Nullable String> storeProblem, MetadataCache metadata, Replicas replicas) {
+        this.storeProblem = storeProblem;
         this.metadata = metadata;
         this.replicas = replicas;
     }
@@ -43,7 +45,7 @@ public final class DescribeRemoteHandler implements Handler<DescribeRemoteReques
                 .toList();
         return Futures.gather(tiered, replica -> CompletableFuture.supplyAsync(() -> describe(replica), replica.loop()))
                 .thenApply(partitions -> DescribeRemoteResponse.builder()
-                        .problem(visible.all() ? store.problem() : null)
+                        .problem(visible.all() ? storeProblem.get() : null)
                         .partitions(partitions)
                         .build());
     }

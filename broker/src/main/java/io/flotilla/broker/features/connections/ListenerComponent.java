@@ -47,7 +47,10 @@ public final class ListenerComponent implements Component {
     public ListenerComponent(BrokerParts parts, Authenticators authenticators) {
         this.authenticators = authenticators;
         this.parts = parts;
-        this.certificates = new ListenerCertificates(parts.config(), parts.environment());
+        this.certificates = new ListenerCertificates(
+                parts.config(),
+                parts.environment(),
+                () -> parts.metadata().image().brokers().keySet());
         this.tickets = new AddressTickets(
                 parts.config().nodeId(), parts.peers(), parts.environment().random());
         this.steering = new Steering(

@@ -106,7 +106,11 @@ public final class RestoreComponent implements Component {
                         store, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
                 new RestoreSchemasHandler(store, parts.metadata(), parts::newSchemaMerge),
                 new VerifyRemoteHandler(store, parts.metadata(), parts.replicas()),
-                new DescribeRemoteHandler(store, parts.metadata(), parts.replicas()));
+                new DescribeRemoteHandler(this::storeProblem, parts.metadata(), parts.replicas()));
+    }
+
+    private @Nullable String storeProblem() {
+        return store.store() == null ? TierComponent.missingStore(parts).orElse(null) : store.problem();
     }
 
     private CompletableFuture<DescribeSavedTopicResponse> describeSaved(

@@ -3,12 +3,12 @@ package io.flotilla.broker.features.objectstore;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
+import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.replica.upkeep.Duty;
 import io.flotilla.broker.tier.DeletedTopics;
 import io.flotilla.broker.tier.StoreCalls;
@@ -20,6 +20,7 @@ import io.flotilla.broker.tier.TieredPartitions;
 import io.flotilla.log.remote.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -63,7 +64,9 @@ public final class TierComponent implements Component {
     public void metadataLoaded() {
         MetadataImage image = parts.metadata().image();
         if (services == null) {
-            warnOfTieredTopic(image);
+            missingStore(parts)
+                    .ifPresent(why -> LOG.warn(
+                            "This broker uploads nothing and cannot serve records from the object store: {}", why));
             return;
         }
         TieredPartitions partitions = new TieredPartitions(
@@ -108,15 +111,16 @@ public final class TierComponent implements Component {
                 environment.clock().millis());
     }
 
-    private void warnOfTieredTopic(MetadataImage image) {
-        image.topics().stream()
-                .filter(topic -> TopicProperties.REMOTE_STORAGE.value(topic.configs(), parts.layers(image)))
-                .map(TopicInfo::name)
+    /** Says why a broker without a store needs one; empty if no topic is tiered or backed up. Any thread. */
+    static Optional<String> missingStore(BrokerParts parts) {
+        MetadataImage image = parts.metadata().image();
+        ConfigLayers layers = parts.layers(image);
+        return image.topics().stream()
+                .filter(topic -> TopicProperties.REMOTE_STORAGE.value(topic.configs(), layers)
+                        || TopicProperties.BACKUP.value(topic.configs(), layers))
                 .findFirst()
-                .ifPresent(topic -> LOG.warn(
-                        "Topic {} uses tiered storage, but remote.log.storage.system.enable is false on this broker."
-                                + " It uploads nothing and cannot serve records from the object store",
-                        topic));
+                .map(topic -> "topic " + topic.name() + " is tiered or backed up, but the broker has no store."
+                        + " Set remote.log.storage.system.enable=true and remote.storage.url, and restart it");
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.flotilla.broker.monitor.RegistryLimits;
 import io.flotilla.broker.monitor.StrayReport;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse;
+import io.flotilla.wire.record.NativeCodecs;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -63,6 +64,7 @@ public final class ReplicaComponent implements Component {
     private DescribeBrokerStatusResponse.Builder ownStatus() {
         return listeners
                 .status()
+                .codecFailures(NativeCodecs.knownFailures())
                 .clockProblem(parts.clusterClock().problem().orElse(""))
                 .strayLogs(StrayReport.of(parts.directories().working()));
     }

@@ -5,7 +5,13 @@ import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.TlsContext;
 import io.flotilla.log.fs.FileSystem;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +23,7 @@ public final class ListenerTls implements TlsContext {
     private final FileSystem files;
     private final Clock clock;
     private final boolean preferNative;
+    private final AtomicBoolean reloading = new AtomicBoolean();
     private volatile TlsEngines engines;
 
     /** What {@link #engines} were made from. */
@@ -51,17 +58,44 @@ public final class ListenerTls implements TlsContext {
         return engines;
     }
 
+    /** Returns {@link TlsEngines#clientWithOwnKey} or {@link TlsEngines#anonymousClient} for the files as they are now. Blocks. */
+    public SSLContext localClient(boolean withOwnKey) {
+        reload();
+        return withOwnKey ? engines.clientWithOwnKey() : engines.anonymousClient();
+    }
+
     /** Returns why the files are unusable now, so that a restart would fail; empty if they load. */
     public String reloadFailure() {
         return failure;
     }
 
-    /** Loads the files again if they have changed. While they are unusable, the last good ones stay in use. Blocks; one call at a time. */
+    /** Loads the files again if they have changed. While they are unusable, the last good ones stay in use. Blocks. Does nothing during another reload. */
     public void reload() {
+        reload(null);
+    }
+
+    /**
+     * Like {@link #reload()}, but files that would break the links between brokers are unusable too.
+     *
+     * @param trial null if no link uses this listener
+     */
+    public void reload(@Nullable LinkTrial trial) {
+        if (reloading.compareAndSet(false, true)) {
+            try {
+                loadIfChanged(trial);
+            } finally {
+                reloading.set(false);
+            }
+        }
+    }
+
+    private void loadIfChanged(@Nullable LinkTrial trial) {
         try {
             KeyMaterial.Sources now = KeyMaterial.Sources.read(settings, files);
             if (!now.equals(sources)) {
-                engines = new TlsEngines(KeyMaterial.parse(now, settings), settings, preferNative);
+                TlsEngines next = new TlsEngines(KeyMaterial.parse(now, settings), settings, preferNative);
+                requireNoWorse(next, trial);
+                engines = next;
                 sources = now;
                 announce();
             }
@@ -72,6 +106,24 @@ public final class ListenerTls implements TlsContext {
                 LOG.warn("Listener {} keeps its current certificate: {}", settings.name(), why);
             }
             failure = why;
+        }
+    }
+
+    /** Applies only the checks that the current files pass: a broker may trust its peers without trusting itself. */
+    private void requireNoWorse(TlsEngines next, @Nullable LinkTrial trial) throws IOException {
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        if (!next.isValidAt(now) && engines.isValidAt(now)) {
+            X509Certificate certificate = next.certificate();
+            throw new IOException("the new certificate is valid only from %s to %s"
+                    .formatted(
+                            certificate.getNotBefore().toInstant(),
+                            certificate.getNotAfter().toInstant()));
+        }
+        if (trial != null) {
+            Optional<String> why = trial.failure(next);
+            if (why.isPresent() && trial.failure(engines).isEmpty()) {
+                throw new IOException("with the new files, links between brokers would fail: " + why.get());
+            }
         }
     }
 

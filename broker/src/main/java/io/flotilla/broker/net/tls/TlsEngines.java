@@ -17,10 +17,12 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509TrustManager;
 
 /**
@@ -45,6 +47,9 @@ public final class TlsEngines implements DialingEngines {
 
     /** The brokers with which a handshake of BoringSSL has failed, as host:port. */
     private final Set<String> needJdk = ConcurrentHashMap.newKeySet();
+
+    /** By whether they have the listener's key; created on first use. */
+    private final Map<Boolean, SSLContext> localClients = new ConcurrentHashMap<>();
 
     TlsEngines(KeyMaterial material, ListenerSettings settings, boolean preferNative) throws IOException {
         this.material = material;
@@ -103,14 +108,42 @@ public final class TlsEngines implements DialingEngines {
         return isNative(client) && needJdk.add(name(address));
     }
 
+    /** Returns the accepting end of a {@link LinkTrial}, which the caller releases. */
+    SSLEngine trialServer() {
+        return server.newEngine(ByteBufAllocator.DEFAULT);
+    }
+
+    /** Returns the dialing end of a {@link LinkTrial}. It is the JDK's engine, which links fall back to. */
+    SSLEngine trialClient(String host) {
+        return jdkClient.newEngine(ByteBufAllocator.DEFAULT, host, -1);
+    }
+
+    /** Returns the certificates of all keys' chains. */
+    public List<X509Certificate> chains() {
+        return material.keys().certificates();
+    }
+
+    /** Returns the certificates of the trust store; empty without one. */
+    public List<X509Certificate> authorities() {
+        return Objects.requireNonNullElse(material.trusted(), List.of());
+    }
+
+    /** Whether the certificate of at least one key is valid at that time. */
+    boolean isValidAt(Instant time) {
+        return material.keys().entries().stream()
+                .map(entry -> entry.chain().get(0))
+                .anyMatch(own -> !time.isBefore(own.getNotBefore().toInstant())
+                        && !time.isAfter(own.getNotAfter().toInstant()));
+    }
+
     /** Returns a context for a client in this process. It trusts what the listener trusts and the listener's own chains, and has no key. */
     public SSLContext anonymousClient() {
-        return localClient(false);
+        return localClients.computeIfAbsent(false, this::localClient);
     }
 
     /** Like {@link #anonymousClient}, but presents the listener's certificate. Its user must not act with that certificate's rights. */
     public SSLContext clientWithOwnKey() {
-        return localClient(true);
+        return localClients.computeIfAbsent(true, this::localClient);
     }
 
     private SSLContext localClient(boolean withKey) {
