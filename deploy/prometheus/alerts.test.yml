@@ -9,6 +9,8 @@ tests:
       - {series: 'flotilla_log_directories_failed{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_log_directories_hanging{job="flotilla",instance="b1"}', values: 1+0x40}
       - {series: 'flotilla_log_directories_short_of_space{job="flotilla",instance="b1"}', values: 1+0x40}
+      - {series: 'flotilla_log_disk_used_ratio{job="flotilla",instance="b1",directory="/data"}', values: 0.61+0.001x40}
+      - {series: 'flotilla_balancer_missing_bytes{job="flotilla",instance="b1"}', values: 1+0x40}
       - {series: 'up{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_partitions_at_minimum{job="flotilla",instance="b1"}', values: 3+0x40}
       - {series: 'flotilla_partitions_under_replicated{job="flotilla",instance="b1"}', values: 3+0x40}
@@ -65,6 +67,8 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaLogDirectoryFailed",severity="critical",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaDiskFull",severity="critical",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaBrokerDown",severity="warning",job="flotilla",instance="b1"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaDiskFilling",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaNoSpaceForRepair",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsAtMinimum",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsUnderReplicated",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaReplicasStopped",severity="warning",job="flotilla",instance="b1"}'}
@@ -106,6 +110,8 @@ tests:
       - {series: 'flotilla_log_directories_failed{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_log_directories_hanging{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'flotilla_log_directories_short_of_space{job="flotilla",instance="b1"}', values: 0+0x40}
+      - {series: 'flotilla_log_disk_used_ratio{job="flotilla",instance="b1",directory="/data"}', values: 0.8+0x40}
+      - {series: 'flotilla_balancer_missing_bytes{job="flotilla",instance="b1"}', values: 0+0x40}
       - {series: 'up{job="flotilla",instance="b1"}', values: 1+0x10 0 0 1+0x27}
       - {series: 'flotilla_partitions_at_minimum{job="flotilla",instance="b1"}', values: 0+0x10 3 3 0+0x27}
       - {series: 'flotilla_partitions_under_replicated{job="flotilla",instance="b1"}', values: 0+0x20 3+0x19}

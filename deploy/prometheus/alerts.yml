@@ -104,6 +104,25 @@ groups:
           summary: Leaders keep changing
           description: "Unless brokers are being restarted or rebalanced, look for network loss, long pauses or overload."
 
+      - alert: FlotillaDiskFilling
+        # Past the balancer's default ceiling, or full within 12 hours at the pace of the last 6.
+        expr: |
+          flotilla_log_disk_used_ratio > 0.85
+          or (flotilla_log_disk_used_ratio > 0.6 and predict_linear(flotilla_log_disk_used_ratio[6h], 12 * 3600) > 1)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: A log directory is running out of space
+          description: "Add space or brokers, or shorten retention."
+
+      - alert: FlotillaNoSpaceForRepair
+        expr: max by (job) (flotilla_balancer_missing_bytes) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The other brokers lack the space to replace a broker
+          description: "`flotilla cluster health` says how much is missing, and where."
+
       - alert: FlotillaSlowDisk
         expr: histogram_quantile(0.99, rate(flotilla_log_sync_seconds_bucket[5m])) > 0.25
         for: 10m

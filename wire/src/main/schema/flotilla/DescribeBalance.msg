@@ -24,7 +24,8 @@ response
     shortOfSpace   bool          # a log directory is below log.dir.min.free.bytes
     bytesToMove    int64         # what its decommission still has to copy
     blocker        string? = null   # what its decommission or maintenance waits for, if that needs an operator
-  moveCount        int32         # all reassignments in progress, whoever started them
+    missingSpace   string? = null tag 0   # a clause on the space that the others lack to take over its replicas
+  moveCount        int32         # all reassignments in progress, whoever started them; while rebalancing, moves between log directories too
   moveBytesDone    int64
   moveBytesTotal   int64
   moves            []Move

@@ -8,7 +8,7 @@ request
 response
   errorCode        int16
   errorMessage     string? = null
-  replicaMoves     int32         # partitions that get another broker
+  replicaMoves     int32         # partitions that get another broker or log directory
   leaderMoves      int32         # partitions that only get another preferred leader or leader
   bytes            int64         # to copy
   moves            []Move

@@ -173,6 +173,12 @@ final class Simulation {
                 return recovery;
             }
         }
+        if (failure == null && RebuildSimulation.isPartOf(options)) {
+            SimResult rebuild = RebuildSimulation.run(options, variant, Map.of());
+            if (!rebuild.passed()) {
+                return rebuild;
+            }
+        }
         if (failure == null && RestoreSimulation.isPartOf(options)) {
             SimResult restore = RestoreSimulation.run(options, variant);
             if (!restore.passed()) {

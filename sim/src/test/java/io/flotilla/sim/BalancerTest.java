@@ -6,14 +6,18 @@ import static io.flotilla.wire.message.BrokerState.MAINTENANCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.Assignment;
+import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.sim.world.SimBroker;
+import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeBalanceRequest;
 import io.flotilla.wire.message.DescribeBalanceResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.RebalanceRequest;
 import io.flotilla.wire.message.RebalanceResponse;
 import io.flotilla.wire.message.SetBrokerStateRequest;
@@ -163,6 +167,33 @@ class BalancerTest {
 
         assertThat(image().topic("pinned").replicas()).containsExactly(List.of(1, 2, 3));
         assertThat(image().metadataVoters()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aDecommissionThatDoesNotFitWaitsUntilTheCeilingIsRaised() {
+        // With two directories, the balancer must also name one to the new broker.
+        cluster = new CalmCluster(Map.of("log.dirs", "/data,/data2", "log.redo.journal.bytes", "0"));
+        cluster.start(4);
+        createOn("pinned", List.of(1, 2, 3));
+        // The reserve of 128 MiB counts as used.
+        cluster.broker(4).disk().resize(150 << 20);
+        set(1, DECOMMISSIONING);
+        cluster.broker(1).onDecommission(() -> true, () -> {});
+        cluster.run(5_000);
+        assertThat(describe().brokers().get(0).blocker()).contains("more must be free", "85%", "/data of broker 4");
+        assertThat(replicas(4)).isZero();
+
+        var ceiling =
+                new IncrementalAlterConfigsRequest.Config("replica.rebalance.disk.ceiling.percent", (byte) 0, "99");
+        var request = new IncrementalAlterConfigsRequest(
+                List.of(new IncrementalAlterConfigsRequest.Resource(ConfigResource.BROKER, "", List.of(ceiling))),
+                false);
+        assertThat(cluster.ask(request, IncrementalAlterConfigsResponse.class, answer -> answer.responses()
+                        .get(0)
+                        .errorCode()))
+                .isEqualTo(ErrorCode.NONE);
+
+        cluster.runUntil(() -> image().topic("pinned").replicas().equals(List.of(List.of(4, 2, 3))));
     }
 
     @Test

@@ -36,6 +36,8 @@ final class BrokerDefaults {
             properties.put("controller.quorum.voters", voters(ports));
         }
         properties.put("default.replication.factor", String.valueOf(Math.min(MAX_REPLICAS, ports.size())));
+        // The brokers share a disk that other programs fill.
+        properties.put("replica.rebalance.disk.ceiling.percent", "100");
 
         // Small and quick.
         properties.put("num.network.threads", "1");

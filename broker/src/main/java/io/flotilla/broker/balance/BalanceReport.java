@@ -4,6 +4,8 @@ import io.flotilla.broker.balance.plan.ClusterLoad;
 import io.flotilla.broker.balance.plan.PartitionLoad;
 import io.flotilla.broker.balance.plan.Plan;
 import io.flotilla.broker.balance.plan.Planner;
+import io.flotilla.broker.balance.plan.Shortfall;
+import io.flotilla.broker.balance.plan.Shortfalls;
 import io.flotilla.broker.controller.BalanceChanges;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.BrokerInfo;
@@ -15,8 +17,10 @@ import io.flotilla.wire.message.RebalanceResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class BalanceReport {
     private static final int MAX_LISTED_MOVES = 100_000;
+    private static final int MAX_LISTED_GAPS = 5;
 
     private final Situation situation;
     private final MetadataImage image;
@@ -51,12 +56,14 @@ final class BalanceReport {
 
     /** Everything that a rebalance would do. */
     RebalanceResponse plan(boolean unpin) {
-        Plan plan = Planner.plan(situation.load(unpin), new Planner.Scope(true, Integer.MAX_VALUE, 0));
+        Plan plan = Planner.plan(situation.load(unpin), new Planner.Scope(true, Planner.Scope.UNLIMITED, 0));
         List<RebalanceResponse.Move> moves = new ArrayList<>();
         plan.moves().stream()
                 .limit(maxMoves)
                 .forEach(move -> moves.add(planned(
                         move.partition(), move.partition().replicas(), move.target(), move.bytes(), move.reason())));
+        List<Plan.Placement> local = plan.localMoves();
+        local.stream().limit(maxMoves - moves.size()).forEach(move -> moves.add(planned(move)));
         plan.transfers().stream().limit(maxMoves - moves.size()).forEach(transfer -> {
             PartitionLoad partition = transfer.partition();
             moves.add(planned(
@@ -69,9 +76,12 @@ final class BalanceReport {
         int copying =
                 (int) plan.moves().stream().filter(move -> move.copies() > 0).count();
         return RebalanceResponse.builder()
-                .replicaMoves(copying)
+                .replicaMoves(copying + local.size())
                 .leaderMoves(plan.moves().size() - copying + plan.transfers().size())
-                .bytes(plan.moves().stream().mapToLong(Plan.Move::bytes).sum())
+                .bytes(plan.moves().stream().mapToLong(Plan.Move::bytes).sum()
+                        + local.stream()
+                                .mapToLong(move -> move.partition().bytes())
+                                .sum())
                 .moves(moves)
                 .build();
     }
@@ -88,6 +98,19 @@ final class BalanceReport {
                 topic(partition), partition.id().partition(), from, to, bytes, reason.label());
     }
 
+    private RebalanceResponse.Move planned(Plan.Placement move) {
+        PartitionLoad partition = move.partition();
+        String reason =
+                "%s: to %s on broker %d".formatted(Plan.Reason.FREE_SPACE.label(), move.path(), move.brokerId());
+        return new RebalanceResponse.Move(
+                topic(partition),
+                partition.id().partition(),
+                partition.replicas(),
+                partition.replicas(),
+                partition.bytes(),
+                reason);
+    }
+
     /** The brokers and the moves in progress. */
     DescribeBalanceResponse describe() {
         ClusterLoad load = situation.load(false);
@@ -96,20 +119,27 @@ final class BalanceReport {
                 .filter(partition -> situation.assignment(partition).isReassigning())
                 .map(this::inProgress)
                 .toList();
+        Map<Integer, Shortfall> shortfalls = Shortfalls.of(load);
+        // A rebalance waits for these, so its progress includes them.
+        List<Usage.LocalMove> local =
+                image.balance().requested() ? situation.usage().localMoves() : List.of();
         return DescribeBalanceResponse.builder()
                 .metadataLeaderId(situation.view().controller())
                 .automatic(situation.settings().automatic())
                 .rebalancing(image.balance().requested())
                 .brokers(image.brokers().values().stream()
-                        .map(broker -> broker(broker, tallies.getOrDefault(broker.id(), new Tally())))
+                        .map(broker -> broker(
+                                broker, tallies.getOrDefault(broker.id(), new Tally()), shortfalls.get(broker.id())))
                         .toList())
-                .moveCount(moves.size())
+                .moveCount(moves.size() + local.size())
                 .moveBytesDone(moves.stream()
-                        .mapToLong(DescribeBalanceResponse.Move::bytesDone)
-                        .sum())
+                                .mapToLong(DescribeBalanceResponse.Move::bytesDone)
+                                .sum()
+                        + local.stream().mapToLong(Usage.LocalMove::copiedBytes).sum())
                 .moveBytesTotal(moves.stream()
-                        .mapToLong(DescribeBalanceResponse.Move::bytesTotal)
-                        .sum())
+                                .mapToLong(DescribeBalanceResponse.Move::bytesTotal)
+                                .sum()
+                        + local.stream().mapToLong(Usage.LocalMove::totalBytes).sum())
                 .moves(moves.stream().limit(maxMoves).toList())
                 .unmetPreferences(new UnmetPreferences(situation, load).list(visible))
                 .build();
@@ -119,7 +149,7 @@ final class BalanceReport {
         Map<PartitionId, List<Integer>> planned = new HashMap<>();
         // Planning is costly, and only the blocker of a decommission needs it.
         if (image.brokers().keySet().stream().anyMatch(image.balance()::isLeaving)) {
-            Planner.plan(load, new Planner.Scope(false, Integer.MAX_VALUE, BalanceSettings.NEVER))
+            Planner.plan(load, new Planner.Scope(false, Planner.Scope.UNLIMITED, BalanceSettings.NEVER))
                     .moves()
                     .forEach(move -> planned.put(move.partition().id(), move.target()));
         }
@@ -165,12 +195,14 @@ final class BalanceReport {
                 : null;
     }
 
-    private DescribeBalanceResponse.Broker broker(BrokerInfo broker, Tally tally) {
+    private DescribeBalanceResponse.Broker broker(BrokerInfo broker, Tally tally, @Nullable Shortfall shortfall) {
         int id = broker.id();
         boolean alive = situation.view().isAlive(id);
         boolean voter = image.metadataVoters().contains(id);
         boolean lacksSuccessor = voter && image.balance().isLeaving(id) && tally.replicas == 0 && !hasSpareVoter();
         Usage.Disks disks = alive ? situation.usage().of(id) : null;
+        String missingSpace = shortfall == null ? null : describe(shortfall);
+        String blocker = missingSpace != null && image.balance().isLeaving(id) ? missingSpace : tally.blocker;
         return DescribeBalanceResponse.Broker.builder()
                 .brokerId(id)
                 .host(broker.host())
@@ -185,13 +217,31 @@ final class BalanceReport {
                 .freeBytes(disks == null ? -1 : disks.freeBytes())
                 .totalBytes(disks == null ? -1 : disks.totalBytes())
                 .shortOfSpace(disks != null
-                        && disks.leastFreeBytes() < situation.settings().reserveBytes())
+                        && disks.directories().stream()
+                                .anyMatch(directory -> directory.freeBytes()
+                                        < situation.settings().reserveBytes()))
                 .bytesToMove(tally.bytesToMove)
-                .blocker(
-                        lacksSuccessor
-                                ? "no active broker that is alive can replace it as a metadata voter"
-                                : tally.blocker)
+                .blocker(lacksSuccessor ? "no active broker that is alive can replace it as a metadata voter" : blocker)
+                .missingSpace(missingSpace)
                 .build();
+    }
+
+    private String describe(Shortfall shortfall) {
+        String where = shortfall.gaps().stream()
+                .limit(MAX_LISTED_GAPS)
+                .map(gap -> "%s in %s of broker %d".formatted(mebibytes(gap.bytes()), gap.path(), gap.brokerId()))
+                .collect(Collectors.joining(", "));
+        return "%s more must be free for %d of its replicas to fit below the disk ceiling of %d%% (%s%s)"
+                .formatted(
+                        mebibytes(shortfall.bytes()),
+                        shortfall.replicas(),
+                        situation.settings().ceilingPercent(),
+                        where,
+                        shortfall.gaps().size() > MAX_LISTED_GAPS ? ", and less elsewhere" : "");
+    }
+
+    private static String mebibytes(long bytes) {
+        return String.format(Locale.ROOT, "%,d MiB", ((bytes - 1) >> 20) + 1);
     }
 
     private boolean hasSpareVoter() {

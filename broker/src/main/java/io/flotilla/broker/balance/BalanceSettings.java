@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param automatic whether replicas move without a request
  * @param imbalancePercent 100 if leaders do not return automatically
  * @param reserveBytes the free space that each log directory keeps
+ * @param ceilingPercent no move fills a log directory beyond this share of its disk
  * @param leaders the preference of topics that have none of their own
  */
 @NullMarked
@@ -27,6 +28,7 @@ public record BalanceSettings(
         long rebuildDelayMs,
         int maxMoves,
         long reserveBytes,
+        int ceilingPercent,
         LeaderPreference leaders) {
     static final int NEVER = 100;
 
@@ -43,6 +45,7 @@ public record BalanceSettings(
                 layers.explicitValue(BalanceProperties.REBALANCE_MOVES)
                         .orElse(BalanceProperties.defaultMoves(image.brokers().size())),
                 layers.value(StorageProperties.MIN_FREE_BYTES),
+                layers.value(BalanceProperties.DISK_CEILING_PERCENT),
                 // An older metadata leader would undo it.
                 image.features().allows(FormatGate.LEADER_PREFERENCE)
                         ? layers.value(BalanceProperties.LEADERS_PREFERENCE)

@@ -1,6 +1,7 @@
 package io.flotilla.broker.balance;
 
 import io.flotilla.broker.controller.BalanceChanges;
+import io.flotilla.broker.controller.BalanceChanges.Target;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.EventLoop;
@@ -49,10 +50,12 @@ public final class Balancer {
     private final MetadataLeader controller;
     private final Supplier<@Nullable ReplicaView> metadataLog;
     private final TransferQueue transfers;
+    private final DirectoryRequests directories;
     private final Counter started;
     private final PeriodicTask ticks;
     private long idleMs;
     private volatile Round last = Round.NONE;
+    private volatile long shortfallBytes;
 
     /** A round and everything that it was planned from. */
     private record Planned(Situation.Inputs inputs, boolean balanceReplicas, int imbalancePercent, Round round) {}
@@ -66,12 +69,14 @@ public final class Balancer {
             MetadataLeader controller,
             Supplier<@Nullable ReplicaView> metadataLog,
             TransferQueue transfers,
+            DirectoryRequests directories,
             Metrics metrics) {
         this.loop = loop;
         this.observer = observer;
         this.controller = controller;
         this.metadataLog = metadataLog;
         this.transfers = transfers;
+        this.directories = directories;
         this.ticks = PeriodicTask.everyAsync(loop, TICK_MS, this::tick);
         this.started = metrics.counter("flotilla_balancer_moves_started", "New assignments that the balancer made");
         metrics.gauge("flotilla_balancer_moves", "Reassignments in progress; 0 except on the metadata leader")
@@ -82,6 +87,10 @@ public final class Balancer {
                         "flotilla_balancer_remaining_bytes",
                         "Bytes that the reassignments in progress still have to copy")
                 .follow(() -> last.bytesLeft());
+        metrics.gauge(
+                        "flotilla_balancer_missing_bytes",
+                        "The most space that the other brokers lack to replace any one broker")
+                .follow(() -> shortfallBytes);
     }
 
     public void start() {
@@ -99,6 +108,7 @@ public final class Balancer {
         if (log == null || !log.isLeading()) {
             transfers.clear();
             last = Round.NONE;
+            shortfallBytes = 0;
             planned = null;
             return DONE;
         }
@@ -162,11 +172,34 @@ public final class Balancer {
         return round;
     }
 
+    /** Names the log directories first. A move waits if its broker does not answer, for that broker might choose a full one. */
     private CompletableFuture<Void> carryOut(Round round, boolean requested) {
+        if (round.plan().placements().isEmpty()) {
+            return reassign(round, round.targets(), requested);
+        }
+        int local = round.plan().localMoves().size();
+        if (local > 0) {
+            LOG.info("The balancer moves {} replicas out of log directories that are past the disk ceiling", local);
+        }
+        return directories
+                .send(round.plan().placements(), observer.image())
+                .thenComposeAsync(
+                        unanswered -> {
+                            observer.expireUsage();
+                            List<Target> targets = round.targets().stream()
+                                    .filter(target -> !unanswered.contains(target.partition()))
+                                    .toList();
+                            return reassign(round, targets, requested);
+                        },
+                        loop);
+    }
+
+    private CompletableFuture<Void> reassign(Round round, List<Target> targets, boolean requested) {
         last = round;
+        shortfallBytes = round.shortfallBytes().orElse(shortfallBytes);
         boolean transferring = transfers.offer(round.plan().transfers());
-        if (!round.targets().isEmpty()) {
-            return run(changes -> changes.start(round.targets()), count -> {
+        if (!targets.isEmpty()) {
+            return run(changes -> changes.start(targets), count -> {
                 started.add(count);
                 LOG.info(
                         "The balancer reassigns {} of {} planned partitions ({})",
@@ -175,7 +208,9 @@ public final class Balancer {
                         round.reasons());
             });
         }
-        if (round.isBusy() || !(requested || observer.image().balance().copying())) {
+        if (round.isBusy()
+                || (requested && round.movesLocally())
+                || !(requested || observer.image().balance().copying())) {
             return DONE;
         }
         return run(changes -> changes.rest(requested && transferring, round.stalled() == 0), changed -> {

@@ -87,6 +87,11 @@ public final class Observer {
         return survey.get(maxAgeMs);
     }
 
+    /** See {@link UsageSurvey#expire}. */
+    void expireUsage() {
+        survey.expire();
+    }
+
     /** See {@link UsageSurvey#getIfChanged}. */
     CompletableFuture<Usage> idleUsage(long maxAgeMs) {
         return survey.getIfChanged(maxAgeMs);

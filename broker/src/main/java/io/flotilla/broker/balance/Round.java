@@ -6,10 +6,13 @@ import io.flotilla.broker.balance.plan.Plan;
 import io.flotilla.broker.balance.plan.Plan.Move;
 import io.flotilla.broker.balance.plan.Plan.Reason;
 import io.flotilla.broker.balance.plan.Planner;
+import io.flotilla.broker.balance.plan.Shortfall;
+import io.flotilla.broker.balance.plan.Shortfalls;
 import io.flotilla.broker.controller.BalanceChanges.Target;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,10 +23,20 @@ import org.jspecify.annotations.NullMarked;
  * @param moving reassignments that can make progress, whoever started them
  * @param stalled those that lack a leader or wait for a broker that is down
  * @param bytesLeft what all of them still have to copy
+ * @param movesLocally whether replicas move between the log directories of a broker, or are about to
+ * @param shortfallBytes the most space that is missing to replace any one broker; empty if this round did not measure it
  */
 @NullMarked
-record Round(Plan plan, List<Target> targets, int moving, int stalled, long bytesLeft) {
-    static final Round NONE = new Round(new Plan(List.of(), List.of()), List.of(), 0, 0, 0);
+record Round(
+        Plan plan,
+        List<Target> targets,
+        int moving,
+        int stalled,
+        long bytesLeft,
+        boolean movesLocally,
+        OptionalLong shortfallBytes) {
+    static final Round NONE =
+            new Round(new Plan(List.of(), List.of(), List.of()), List.of(), 0, 0, 0, false, OptionalLong.of(0));
 
     /** Plans as many moves as {@code replica.rebalance.concurrent.moves} leaves room for. */
     static Round plan(Situation situation, boolean balanceReplicas, int imbalancePercent) {
@@ -43,7 +56,15 @@ record Round(Plan plan, List<Target> targets, int moving, int stalled, long byte
         long bytesLeft = pending.stream()
                 .mapToLong(partition -> situation.bytesToCopy(partition) - situation.bytesCopied(partition))
                 .sum();
-        return new Round(plan, targets, moving, pending.size() - moving, bytesLeft);
+        boolean movesLocally =
+                !plan.localMoves().isEmpty() || !situation.usage().localMoves().isEmpty();
+        OptionalLong shortfallBytes = moving > 0 || !targets.isEmpty() || situation.usage() == Usage.NONE
+                ? OptionalLong.empty()
+                : OptionalLong.of(Shortfalls.of(load).values().stream()
+                        .mapToLong(Shortfall::bytes)
+                        .max()
+                        .orElse(0));
+        return new Round(plan, targets, moving, pending.size() - moving, bytesLeft, movesLocally, shortfallBytes);
     }
 
     /** Whether moves are in progress or about to start. */

@@ -52,19 +52,29 @@ record Situation(
     /** The planner's input; with {@code unpin}, as if no partition were pinned. */
     ClusterLoad load(boolean unpin) {
         List<PartitionLoad> partitions = new ArrayList<>();
-        Map<Integer, Long> targetBytes = new HashMap<>();
+        Map<Integer, List<DirectoryTally>> tallies = new HashMap<>();
+        for (BrokerInfo broker : view.aliveBrokers(image)) {
+            tallies.put(
+                    broker.id(),
+                    usage.directories(broker.id()).stream()
+                            .map(DirectoryTally::new)
+                            .toList());
+        }
         for (TopicInfo topic : image.topics()) {
             LeaderPreference preference = settings.preferenceOf(topic);
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionLoad partition = partition(topic, index, unpin, preference);
                 partitions.add(partition);
-                partition.replicas().forEach(broker -> targetBytes.merge(broker, partition.bytes(), Long::sum));
+                Usage.Name name = new Usage.Name(topic.name(), index);
+                for (int broker : partition.replicas()) {
+                    DirectoryTally.count(tallies.getOrDefault(broker, List.of()), name, partition);
+                }
             }
         }
         List<BrokerLoad> brokers = image.brokers().values().stream()
-                .map(broker -> broker(broker, targetBytes.getOrDefault(broker.id(), 0L)))
+                .map(broker -> broker(broker, tallies.getOrDefault(broker.id(), List.of())))
                 .toList();
-        return new ClusterLoad(brokers, partitions, unfit);
+        return new ClusterLoad(brokers, partitions, unfit, settings.ceilingPercent());
     }
 
     private PartitionLoad partition(TopicInfo topic, int index, boolean unpin, LeaderPreference preference) {
@@ -83,17 +93,15 @@ record Situation(
                 preference);
     }
 
-    /** Counts the space as it will be with the target assignments, so that moves since the survey do not mislead the planner. */
-    private BrokerLoad broker(BrokerInfo broker, long targetBytes) {
-        Usage.Disks disks = view.isAlive(broker.id()) ? usage.of(broker.id()) : null;
-        long reserve = disks == null ? 0 : Math.min(settings.reserveBytes(), disks.totalBytes() / disks.directories());
+    private BrokerLoad broker(BrokerInfo broker, List<DirectoryTally> directories) {
         return new BrokerLoad(
                 broker.id(),
                 Objects.requireNonNullElse(broker.rack(), ""),
                 image.balance().stateOf(broker.id()),
                 gone.contains(broker.id()),
-                disks == null ? 0 : disks.freeBytes() - disks.directories() * reserve + disks.usedBytes() - targetBytes,
-                disks == null ? 0 : disks.totalBytes());
+                directories.stream()
+                        .map(tally -> tally.load(settings.reserveBytes()))
+                        .toList());
     }
 
     /** The topic of a partition of the {@link #load}. */

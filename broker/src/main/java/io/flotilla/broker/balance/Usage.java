@@ -1,9 +1,12 @@
 package io.flotilla.broker.balance;
 
 import io.flotilla.wire.message.DescribeLogDirsResponse;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,51 +29,67 @@ final class Usage {
 
     record Name(String topic, int partition) {}
 
+    record LocalMove(long copiedBytes, long totalBytes) {}
+
     /** A partition's largest replica, and how fast that grows. */
     record Partition(long bytes, double bytesPerSecond) {}
 
     /**
-     * The working log directories of a broker, summed up.
+     * A working log directory.
      *
-     * @param leastFreeBytes in any one of them
-     * @param usedBytes by all replicas
+     * @param replicas their sizes
+     * @param futures the bytes copied so far, of the replicas that move here from the broker's other directories
      */
-    record Disks(
-            int directories,
-            long freeBytes,
-            long leastFreeBytes,
-            long totalBytes,
-            long usedBytes,
-            Map<Name, Long> replicas) {
-        static Disks of(DescribeLogDirsResponse response) {
-            int directories = 0;
-            long free = 0;
-            long leastFree = Long.MAX_VALUE;
-            long total = 0;
+    record Directory(String path, long totalBytes, long freeBytes, Map<Name, Long> replicas, Map<Name, Long> futures) {
+        static Directory of(DescribeLogDirsResponse.LogDir reported) {
             Map<Name, Long> replicas = new HashMap<>();
-            for (DescribeLogDirsResponse.LogDir directory : response.results()) {
-                if (directory.errorCode() == 0 && directory.totalBytes() > 0 && directory.usableBytes() >= 0) {
-                    directories++;
-                    free = plus(free, directory.usableBytes());
-                    leastFree = Math.min(leastFree, directory.usableBytes());
-                    total = plus(total, directory.totalBytes());
-                    directory.topics().forEach(topic -> topic.partitions()
-                            .forEach(replica -> replicas.merge(
-                                    new Name(topic.name(), replica.partitionIndex()),
-                                    replica.partitionSize(),
-                                    Math::max)));
+            Map<Name, Long> futures = new HashMap<>();
+            for (DescribeLogDirsResponse.Topic topic : reported.topics()) {
+                for (DescribeLogDirsResponse.Partition replica : topic.partitions()) {
+                    (replica.isFutureKey() ? futures : replicas)
+                            .put(new Name(topic.name(), replica.partitionIndex()), replica.partitionSize());
                 }
             }
-            long used = replicas.values().stream().mapToLong(Long::longValue).sum();
-            return new Disks(directories, free, leastFree, total, used, replicas);
+            return new Directory(reported.logDir(), reported.totalBytes(), reported.usableBytes(), replicas, futures);
+        }
+
+        boolean isLike(Directory other) {
+            return totalBytes == other.totalBytes
+                    && Math.abs(freeBytes - other.freeBytes) <= totalBytes / NOISE_DIVISOR;
+        }
+    }
+
+    /** The working log directories of a broker. */
+    record Disks(List<Directory> directories) {
+        static Disks of(DescribeLogDirsResponse response) {
+            return new Disks(response.results().stream()
+                    .filter(reported ->
+                            reported.errorCode() == 0 && reported.totalBytes() > 0 && reported.usableBytes() >= 0)
+                    .map(Directory::of)
+                    .toList());
+        }
+
+        long freeBytes() {
+            return directories.stream().mapToLong(Directory::freeBytes).reduce(0, Disks::plus);
+        }
+
+        long totalBytes() {
+            return directories.stream().mapToLong(Directory::totalBytes).reduce(0, Disks::plus);
+        }
+
+        /** The size of all replicas. */
+        long usedBytes() {
+            return directories.stream()
+                    .flatMap(directory -> directory.replicas().values().stream())
+                    .mapToLong(Long::longValue)
+                    .sum();
         }
 
         boolean isLike(@Nullable Disks other) {
             return other != null
-                    && directories == other.directories
-                    && totalBytes == other.totalBytes
-                    && Math.abs(freeBytes - other.freeBytes) <= totalBytes / NOISE_DIVISOR
-                    && Math.abs(leastFreeBytes - other.leastFreeBytes) <= totalBytes / NOISE_DIVISOR;
+                    && directories.size() == other.directories.size()
+                    && IntStream.range(0, directories.size())
+                            .allMatch(i -> directories.get(i).isLike(other.directories.get(i)));
         }
 
         /** Some file systems report the largest number there is. */
@@ -92,9 +111,11 @@ final class Usage {
         Map<Name, Long> sizes = new HashMap<>();
         answers.forEach((broker, answer) -> {
             Disks disks = Disks.of(answer);
-            if (disks.directories() > 0) {
+            if (!disks.directories().isEmpty()) {
                 reported.put(broker, disks);
-                disks.replicas().forEach((name, bytes) -> sizes.merge(name, bytes, Math::max));
+                disks.directories()
+                        .forEach(directory ->
+                                directory.replicas().forEach((name, bytes) -> sizes.merge(name, bytes, Math::max)));
             }
         });
         double seconds = (nowNanos - nanos) / (double) TimeUnit.SECONDS.toNanos(1);
@@ -139,7 +160,29 @@ final class Usage {
 
     /** The size of one replica; 0 if it is not known. */
     long bytesOn(int broker, String topic, int partition) {
+        Name name = new Name(topic, partition);
+        return directories(broker).stream()
+                .mapToLong(directory -> directory.replicas().getOrDefault(name, 0L))
+                .sum();
+    }
+
+    /** Empty for a broker that did not answer. */
+    List<Directory> directories(int broker) {
         Disks disks = brokers.get(broker);
-        return disks == null ? 0 : disks.replicas().getOrDefault(new Name(topic, partition), 0L);
+        return disks == null ? List.of() : disks.directories();
+    }
+
+    /** The moves between the log directories of a broker. */
+    List<LocalMove> localMoves() {
+        List<LocalMove> moves = new ArrayList<>();
+        brokers.forEach((broker, disks) -> disks.directories()
+                .forEach(directory -> directory.futures().forEach((name, copied) -> {
+                    long bytes = bytesOn(broker, name.topic(), name.partition());
+                    // The move of a replica that is not open makes no progress.
+                    if (bytes > 0) {
+                        moves.add(new LocalMove(Math.min(copied, bytes), bytes));
+                    }
+                })));
+        return moves;
     }
 }

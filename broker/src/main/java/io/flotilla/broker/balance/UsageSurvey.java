@@ -46,6 +46,7 @@ public final class UsageSurvey {
     private CompletableFuture<Usage> latest = CompletableFuture.completedFuture(Usage.NONE);
     private List<Integer> asked = List.of();
     private long askedNanos;
+    private boolean expired;
 
     /** When the disks were last asked for, with or without their replicas. */
     private long checkedNanos;
@@ -60,10 +61,15 @@ public final class UsageSurvey {
 
     /** Completes on any thread. Starts a survey if the last one is older than this, or other brokers were alive then. */
     CompletableFuture<Usage> get(long maxAgeMs) {
+        if (expired && !latest.isDone()) {
+            return latest.handle((outdated, failure) -> maxAgeMs).thenComposeAsync(this::get, loop);
+        }
         List<Integer> alive = alive();
         long now = clock.nanoTime();
-        if (latest.isDone() && (!alive.equals(asked) || now - askedNanos >= TimeUnit.MILLISECONDS.toNanos(maxAgeMs))) {
+        if (latest.isDone()
+                && (expired || !alive.equals(asked) || now - askedNanos >= TimeUnit.MILLISECONDS.toNanos(maxAgeMs))) {
             Usage before = latest.exceptionally(failure -> Usage.NONE).join();
+            expired = false;
             asked = alive;
             askedNanos = now;
             checkedNanos = now;
@@ -73,11 +79,19 @@ public final class UsageSurvey {
         return latest;
     }
 
+    /** Discards the surveys so far. Only a later one shows the moves between log directories that have just begun. */
+    void expire() {
+        expired = true;
+    }
+
     /** Like {@link #get}, but in a large cluster the last usage stands while no disk has changed, and with it the last plan. */
     CompletableFuture<Usage> getIfChanged(long maxAgeMs) {
         Usage last = latest.isCompletedExceptionally() ? Usage.NONE : latest.getNow(Usage.NONE);
         long now = clock.nanoTime();
-        if (last.partitions() < MANY_PARTITIONS || !alive().equals(asked) || now - askedNanos >= MAX_REUSE_NANOS) {
+        if (expired
+                || last.partitions() < MANY_PARTITIONS
+                || !alive().equals(asked)
+                || now - askedNanos >= MAX_REUSE_NANOS) {
             return get(maxAgeMs);
         }
         if (now - checkedNanos < TimeUnit.MILLISECONDS.toNanos(maxAgeMs)) {

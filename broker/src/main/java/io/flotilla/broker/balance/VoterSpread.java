@@ -17,16 +17,19 @@ final class VoterSpread {
      * Returns equally many voters, in ascending order. Lower ids win ties, so votes tend to return to the first voters.
      *
      * @param candidates the brokers that may gain a vote
+     * @param rackOf empty for a broker without a rack, which neither gains nor loses a vote
      */
     static List<Integer> of(List<Integer> current, List<Integer> candidates, Function<Integer, String> rackOf) {
         List<Integer> voters = new ArrayList<>(current);
-        Function<Integer, Integer> votesInRack =
-                broker -> Collections.frequency(voters.stream().map(rackOf).toList(), rackOf.apply(broker));
+        Function<Integer, Integer> votesInRack = broker -> rackOf.apply(broker).isEmpty()
+                ? 0
+                : Collections.frequency(voters.stream().map(rackOf).toList(), rackOf.apply(broker));
         Comparator<Integer> byCrowding = Comparator.comparing(votesInRack).thenComparing(Comparator.naturalOrder());
         while (voters.size() >= BalanceChanges.MIN_VOTERS) {
             Integer from = Collections.max(voters, byCrowding);
             Integer to = candidates.stream()
-                    .filter(broker -> !voters.contains(broker))
+                    .filter(broker ->
+                            !voters.contains(broker) && !rackOf.apply(broker).isEmpty())
                     .min(byCrowding)
                     .orElse(from);
             int crowd = votesInRack.apply(from);

@@ -102,7 +102,7 @@ final class BrokerStates {
                             "topic '%s' has %d replicas, and only the brokers %s would be left. Add a broker first, or lower the replication factor"
                                     .formatted(topic.name(), replicas.size(), remaining));
                 }
-                if (replicas.size() > racks && racks(replicas) > racks) {
+                if (!rack(state, broker).isEmpty() && racks(replicas) > racks) {
                     throw tooFew(
                             broker,
                             "topic '%s' spans %d racks, and only %d would be left. Add a broker in its rack or a new one first"
@@ -119,8 +119,12 @@ final class BrokerStates {
         }
     }
 
+    /** A broker without a rack shares one with no other. */
     private long racks(Collection<Integer> brokers) {
-        return brokers.stream().map(id -> rack(state, id)).distinct().count();
+        return brokers.stream()
+                .map(id -> rack(state, id).isEmpty() ? id : rack(state, id))
+                .distinct()
+                .count();
     }
 
     /** The rack of a registered broker; empty if it has none. */

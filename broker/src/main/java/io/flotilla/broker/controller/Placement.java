@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
  * partition, as many racks as possible, the topic's leader racks first; within a topic, preferred leaders and then replicas as even as possible; over
  * the cluster, the brokers that have least. One leader's followers vary, so that what it led is spread when it fails.
  *
- * <p>Made for one command: placing counts toward the load that later placements see. Brokers without a rack share one.
+ * <p>Made for one command: placing counts toward the load that later placements see. A broker without a rack shares one with no other.
  */
 final class Placement {
     private final int[] ids;
@@ -53,12 +53,13 @@ final class Placement {
         rackNames = new String[count];
         clusterLeaders = new int[count];
         clusterReplicas = new int[count];
-        Map<String, Integer> racks = new LinkedHashMap<>();
+        Map<Object, Integer> racks = new LinkedHashMap<>();
         for (BrokerInfo broker : brokers) {
             int index = indexOfId.size();
             ids[index] = broker.id();
             dead[index] = !alive.test(broker.id());
-            rack[index] = racks.computeIfAbsent(broker.rack() == null ? "" : broker.rack(), name -> racks.size());
+            rack[index] =
+                    racks.computeIfAbsent(broker.rack() == null ? broker.id() : broker.rack(), name -> racks.size());
             rackNames[index] = broker.rack();
             indexOfId.put(broker.id(), index);
             clusterLeaders[index] = counts.leaders(broker.id());

@@ -76,6 +76,8 @@ public final class LogDirectories {
     /** The directories whose last upkeep has not ended. */
     private final Set<LogDirectory> inUpkeep = ConcurrentHashMap.newKeySet();
 
+    private volatile double ceilingShare = 1;
+
     /** @param opened at least one */
     public LogDirectories(List<LogDirectory> opened, List<Unusable> unusable) {
         this.opened = List.copyOf(opened);
@@ -364,8 +366,14 @@ public final class LogDirectories {
         return chosen;
     }
 
+    /** Makes {@link #place} avoid the directories whose disks are fuller than this. */
+    public void setCeilingPercent(int percent) {
+        ceilingShare = percent / 100.0;
+    }
+
     private LogDirectory roomiest() {
         Comparator<LogDirectory> most = Comparator.comparing((LogDirectory directory) -> !directory.isShortOfSpace())
+                .thenComparing(directory -> directory.usedShare() <= ceilingShare)
                 .thenComparing(
                         directory -> directory.lastFreeSpace() - promised.getOrDefault(directory, 0) * PROMISED_BYTES);
         // The first of equals.

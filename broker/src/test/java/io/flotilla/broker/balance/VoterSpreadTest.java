@@ -3,6 +3,7 @@ package io.flotilla.broker.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,5 +28,11 @@ class VoterSpreadTest {
 
     private static List<Integer> ids(String digits) {
         return digits.chars().mapToObj(digit -> digit - '0').toList();
+    }
+
+    @Test
+    void theFirstBrokerWithARackGainsNoVote() {
+        assertThat(VoterSpread.of(List.of(1, 2, 3), List.of(1, 2, 3, 4), id -> id == 4 ? "zone-a" : ""))
+                .containsExactly(1, 2, 3);
     }
 }

@@ -56,6 +56,18 @@ class PlacementTest {
     }
 
     @Test
+    void theFirstBrokerWithARackGetsOnlyItsShare() {
+        List<BrokerInfo> brokers = List.of(
+                new BrokerInfo(1, "b", 9092, "zone-a"),
+                new BrokerInfo(2, "b", 9092, null),
+                new BrokerInfo(3, "b", 9092, null),
+                new BrokerInfo(4, "b", 9092, null));
+
+        assertThat(spread(brokers, fresh(brokers).place(List.of(), 32, 3, LeaderPreference.NONE)))
+                .isZero();
+    }
+
+    @Test
     void aPartitionReachesAsManyRacksAsThereAre() {
         forRandomClusters((random, brokers) -> {
             int factor = 1 + random.nextInt(brokers.size());

@@ -94,6 +94,25 @@ class LogDirectoriesTest {
     }
 
     @Test
+    void aDirectoryPastTheCeilingGetsNothingHoweverLargeItIs() throws IOException {
+        List<LogDirectory> opened = new ArrayList<>();
+        for (Path path : List.of(A, B)) {
+            MemoryFileSystem files = new MemoryFileSystem();
+            opened.add(LogDirectory.open(
+                    files, path, new MetaProperties("c", 1, new UUID(2, opened.size())), Runnable::run));
+            files.setCapacity(path.equals(A) ? 100L << 30 : 5L << 30);
+            // The reserve counts as used.
+            opened.get(opened.size() - 1).upkeep(path.equals(A) ? 90L << 30 : 0);
+        }
+        LogDirectories directories = new LogDirectories(opened, List.of());
+        assertThat(placedInA(directories, 1, 0)).isOne();
+
+        directories.setCeilingPercent(85);
+
+        assertThat(placedInA(directories, 1, 0)).isZero();
+    }
+
+    @Test
     void manyThatAreMadeAtOnceAreSpread() throws IOException {
         assertThat(placedInA(withFree(1L << 40, 1L << 40), 100, 0)).isEqualTo(50);
         // The 10 GB that A has more are promised first.

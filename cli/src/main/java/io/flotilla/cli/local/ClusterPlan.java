@@ -73,6 +73,8 @@ public final class ClusterPlan {
         properties.put("default.replication.factor", replicas);
         properties.put("offsets.topic.replication.factor", replicas);
         properties.put("group.initial.rebalance.delay.ms", "0");
+        // The brokers share a disk that other programs fill.
+        properties.put("replica.rebalance.disk.ceiling.percent", "100");
         if (security != null) {
             properties.putAll(security.brokerProperties(brokerDir, address(id)));
         }

@@ -56,6 +56,7 @@ class ProgressTest {
                 -1,
                 -1,
                 bytes,
+                null,
                 null);
     }
 }

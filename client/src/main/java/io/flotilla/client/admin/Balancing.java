@@ -37,6 +37,7 @@ public final class Balancing {
      *
      * @param bytesToMove what its decommission still has to copy
      * @param blocker what its decommission or maintenance waits for, if that needs an operator
+     * @param missingSpace a clause on the space that the other brokers lack to take over its replicas; null if they fit
      */
     public record Broker(
             int id,
@@ -51,7 +52,8 @@ public final class Balancing {
             long freeBytes,
             long totalBytes,
             long bytesToMove,
-            @Nullable String blocker) {}
+            @Nullable String blocker,
+            @Nullable String missingSpace) {}
 
     /**
      * The brokers, by id, and the replica moves in progress.
@@ -117,7 +119,8 @@ public final class Balancing {
                 broker.freeBytes(),
                 broker.totalBytes(),
                 broker.bytesToMove(),
-                broker.blocker());
+                broker.blocker(),
+                broker.missingSpace());
     }
 
     /** Starts a decommission, or with {@code validateOnly} checks that it could start. Returns the broker's previous state. */

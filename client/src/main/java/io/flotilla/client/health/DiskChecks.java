@@ -1,12 +1,14 @@
 package io.flotilla.client.health;
 
 import io.flotilla.client.Amounts;
+import io.flotilla.client.admin.Balancing;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Broker;
 import io.flotilla.client.admin.ClusterState.Disk;
 import io.flotilla.client.admin.DiskForecast;
 import io.flotilla.client.admin.TopicRuleUse;
 import io.flotilla.client.health.Finding.Kind;
+import io.flotilla.wire.message.BrokerState;
 import io.flotilla.wire.message.DescribeBrokerStatusResponse.StrayLogs;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.List;
@@ -33,6 +35,31 @@ final class DiskChecks {
                 .filter(Disk::slow)
                 .map(disk -> new Finding(
                         Kind.DISK_SLOW, name(broker, disk) + " is much slower than the other brokers' disks")));
+    }
+
+    /** One finding for each broker that is down, and one for all that run. A decommission reports its own shortage as a blocker. */
+    static Stream<Finding> repairs(ClusterState cluster) {
+        List<Balancing.Broker> lacking = cluster.balance().stream()
+                .flatMap(status -> status.brokers().stream())
+                .filter(broker -> broker.missingSpace() != null && broker.state() != BrokerState.DECOMMISSIONING)
+                .toList();
+        List<Balancing.Broker> alive =
+                lacking.stream().filter(Balancing.Broker::alive).toList();
+        List<Integer> others = alive.stream().skip(1).map(Balancing.Broker::id).toList();
+        Stream<String> down = lacking.stream()
+                .filter(broker -> !broker.alive())
+                .map(broker -> "The loss of broker %d cannot be repaired fully: %s"
+                        .formatted(broker.id(), broker.missingSpace()));
+        Stream<String> running = alive.stream()
+                .limit(1)
+                .map(broker -> "If broker %d were lost, the balancer could not repair it fully: %s%s"
+                        .formatted(
+                                broker.id(),
+                                broker.missingSpace(),
+                                others.isEmpty()
+                                        ? ""
+                                        : ". Space is also missing for a loss of " + Amounts.brokers(others)));
+        return Stream.concat(down, running).map(message -> new Finding(Kind.REPAIR_LACKS_SPACE, message));
     }
 
     static Stream<Finding> topicRules(ClusterState cluster) {

@@ -121,6 +121,9 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         BROKER_RECOVERING(Severity.INFO, ""),
         MAINTENANCE(Severity.INFO, "End it with `flotilla broker maintenance ID off`."),
         DISK_FORECAST(Severity.INFO, "Unless retention begins to delete by then, shorten it or add space."),
+        REPAIR_LACKS_SPACE(
+                Severity.INFO,
+                "Add space or a broker, shorten retention, or raise replica.rebalance.disk.ceiling.percent; see docs/operate/balancing.md."),
         TOPIC_RULE_OVER_SIZE(
                 Severity.INFO,
                 "Look for large compacted topics and segments with `flotilla topic list`, or raise the total; see docs/operate/teams.md."),

@@ -315,6 +315,11 @@ public final class LogDirectory implements DirectoryView {
         return space.free();
     }
 
+    /** The share of its disk that was used or reserved at the last upkeep, from 0 to 1. Does not block. */
+    public double usedShare() {
+        return space.usedShare();
+    }
+
     /**
      * Checks that the open files still exist. Looks how much space is left, has what waited for space written if there is some, and removes the next part of what is to
      * be removed. Of a directory that has failed, notes only that. To be called about every second.

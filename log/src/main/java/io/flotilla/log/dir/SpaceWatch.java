@@ -38,6 +38,7 @@ final class SpaceWatch {
 
     private volatile boolean low;
     private volatile long free;
+    private volatile long total = Long.MAX_VALUE;
     private volatile long reserve;
 
     /** The value of {@link Flusher#writtenBytes} at which the disk will be full, if nothing else uses or frees space. */
@@ -65,6 +66,7 @@ final class SpaceWatch {
      * @param recovered false while the directory's recovery waits for space
      */
     void check(long minFreeBytes, int logs, boolean recovered) throws IOException {
+        total = files.totalSpace(directory);
         reserve = minFreeBytes;
         measure();
         checksUntilRelease = Math.max(0, checksUntilRelease - 1);
@@ -124,7 +126,6 @@ final class SpaceWatch {
 
     /** The ballast grows with the directory's use, so that a broker for tests or development writes little of it. */
     private void growBallast(int logs) throws IOException {
-        long total = files.totalSpace(directory);
         if (total == Long.MAX_VALUE) {
             return; // A disk in memory that cannot fill.
         }
@@ -141,6 +142,11 @@ final class SpaceWatch {
     /** Bytes that were free when last looked. */
     long free() {
         return free;
+    }
+
+    /** The share of the disk that was used or reserved at the last check; 0 before the first. */
+    double usedShare() {
+        return total == Long.MAX_VALUE || total <= 0 ? 0 : Math.min(1, ((double) total - free + reserve) / total);
     }
 
     /** What stays free once the logs have written their queues. A fast disk could fill its whole reserve between two checks. */

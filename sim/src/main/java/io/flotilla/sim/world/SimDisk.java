@@ -171,6 +171,19 @@ public final class SimDisk {
         files.setCapacity(Long.MAX_VALUE - files.freeSpace(ROOT) + room);
     }
 
+    /** Gives the disk a size, until it is filled or healed. */
+    public void resize(long bytes) {
+        files.setCapacity(bytes);
+    }
+
+    public long totalBytes() {
+        return files.totalSpace(ROOT);
+    }
+
+    public long usedBytes() {
+        return totalBytes() - files.freeSpace(ROOT);
+    }
+
     /** There is room again. */
     public void makeRoom() {
         if (full) world.trace().say(world.now(), "ROOM " + this.hashCode());

@@ -77,6 +77,8 @@ public enum FormatGate {
     AUTHORIZED_DEAD_LETTERS(7),
     /** An older metadata leader changes no topic while {@code topic.rules} has a key that it does not know. */
     TOPIC_RULE_EXTENSIONS(7),
+    /** The settings that format 8 added. */
+    SETTINGS_OF_FORMAT_8(8),
     /** Every leader spares the objects of superseded histories, and the keys of revisions end with the broker's start time. */
     SUPERSEDED_HISTORIES(8);
 

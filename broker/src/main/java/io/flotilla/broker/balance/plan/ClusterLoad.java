@@ -9,9 +9,7 @@ import java.util.List;
  * @param brokers all that any partition names
  * @param partitions those of one topic next to each other
  * @param unfit the brokers that are unfit to lead, and so the last choice as successors
+ * @param ceilingPercent no move fills a log directory beyond this share of its disk
  */
-public record ClusterLoad(List<BrokerLoad> brokers, List<PartitionLoad> partitions, NodeSet unfit) {
-    ClusterLoad(List<BrokerLoad> brokers, List<PartitionLoad> partitions) {
-        this(brokers, partitions, NodeSet.EMPTY);
-    }
-}
+public record ClusterLoad(
+        List<BrokerLoad> brokers, List<PartitionLoad> partitions, NodeSet unfit, int ceilingPercent) {}

@@ -20,11 +20,9 @@ import java.util.stream.IntStream;
 final class Layout {
     static final int NONE = -1;
 
-    /** Balancing fills no disk beyond this share. It is below {@link Repairs#FULL}, so the two do not undo each other's moves. */
-    static final double COMFORTABLE = 0.80;
-
     private final ClusterLoad cluster;
     private final int maxMoves;
+    private final Space space;
     private final Node[] nodes;
     private final int[] available;
     private final boolean hasRacks;
@@ -40,7 +38,9 @@ final class Layout {
 
     /** A broker's sums. Leaders and traffic count preferred leaders. */
     private static final class Node {
+        /** Negative and unique for a broker without a rack. */
         int rack;
+
         /** Its partitions are the first {@code count} entries, in no order. */
         int[] hosted = new int[16];
 
@@ -48,8 +48,6 @@ final class Layout {
         int leaders;
         long bytes;
         long traffic;
-        long spareBytes;
-        long totalBytes;
     }
 
     /** A partition; {@code replicas} changes with the plan. */
@@ -85,6 +83,7 @@ final class Layout {
     Layout(ClusterLoad cluster, int maxMoves) {
         this.cluster = cluster;
         this.maxMoves = maxMoves;
+        this.space = new Space(cluster, maxMoves == Planner.Scope.UNLIMITED);
         this.nodes = new Node[cluster.brokers().size()];
         this.parts = new Part[cluster.partitions().size()];
         this.brokerBits = new long[parts.length];
@@ -95,9 +94,9 @@ final class Layout {
         Map<Integer, Integer> positions = new HashMap<>();
         for (BrokerLoad broker : cluster.brokers()) {
             Node node = new Node();
-            node.rack = racks.computeIfAbsent(broker.rack(), name -> racks.size());
-            node.spareBytes = broker.spareBytes();
-            node.totalBytes = broker.totalBytes();
+            node.rack = broker.rack().isEmpty()
+                    ? -1 - positions.size()
+                    : racks.computeIfAbsent(broker.rack(), name -> racks.size());
             nodes[positions.size()] = node;
             positions.put(broker.id(), positions.size());
         }
@@ -158,6 +157,14 @@ final class Layout {
         return hasRacks;
     }
 
+    boolean hasRack(int broker) {
+        return nodes[broker].rack >= 0;
+    }
+
+    Space space() {
+        return space;
+    }
+
     List<Topic> topics() {
         return topics;
     }
@@ -196,6 +203,11 @@ final class Layout {
         return nodes[broker].hosted[index];
     }
 
+    /** A copy of a broker's partitions. */
+    List<Integer> hostedBy(int broker) {
+        return Arrays.stream(nodes[broker].hosted, 0, count(broker)).boxed().toList();
+    }
+
     int leaders(int broker) {
         return nodes[broker].leaders;
     }
@@ -206,16 +218,6 @@ final class Layout {
 
     long traffic(int broker) {
         return nodes[broker].traffic;
-    }
-
-    /** The share of an available broker's disks that is used or reserved, with so many more bytes. Above 1, they do not fit. */
-    double usage(int broker, long moreBytes) {
-        return 1 - (double) (nodes[broker].spareBytes - moreBytes) / nodes[broker].totalBytes;
-    }
-
-    /** Whether a broker stays above its reserve with the moves so far, as far as is known. */
-    boolean hasSpace(int broker) {
-        return nodes[broker].totalBytes == 0 || nodes[broker].spareBytes >= 0;
     }
 
     boolean holds(int broker, int partition) {
@@ -259,10 +261,9 @@ final class Layout {
         Node source = nodes[from];
         source.hosted[position(source.hosted, partition)] = source.hosted[--source.count];
         source.bytes -= part.bytes;
-        source.spareBytes += part.bytes;
         part.topic.replicas[from]--;
         host(partition, to);
-        nodes[to].spareBytes -= part.bytes;
+        space.move(partition, from, to);
         record(partition, reason);
     }
 

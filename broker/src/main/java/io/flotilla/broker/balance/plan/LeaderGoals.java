@@ -52,7 +52,7 @@ final class LeaderGoals {
         return layout.holds(to, partition)
                 && layout.preferred(partition) == from
                 && layout.isSettled(partition)
-                && layout.usage(to, 0) <= 1
+                && layout.space().hasSpace(to)
                 && keepsPreference(partition, from, to);
     }
 

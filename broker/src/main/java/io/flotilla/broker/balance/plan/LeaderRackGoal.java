@@ -75,6 +75,6 @@ final class LeaderRackGoal {
         BrokerLoad broker = layout.broker(position);
         // A replica that this plan adds will be in sync when its move ends.
         boolean lags = load.replicas().contains(broker.id()) && !load.inSync().contains(broker.id());
-        return broker.mayLead() && !lags && layout.hasSpace(position);
+        return broker.mayLead() && !lags && layout.space().hasSpace(position);
     }
 }

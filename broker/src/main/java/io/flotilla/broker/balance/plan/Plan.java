@@ -4,12 +4,13 @@ import io.flotilla.broker.model.PartitionId;
 import java.util.List;
 
 /**
- * The planner's output. A partition appears at most once.
+ * The planner's output. A partition has at most one move or transfer.
  *
  * @param moves new target assignments, the most urgent first
+ * @param placements the log directories for replicas, on the brokers that have several
  * @param transfers changes of leader that leave the assignment as it is
  */
-public record Plan(List<Move> moves, List<Transfer> transfers) {
+public record Plan(List<Move> moves, List<Placement> placements, List<Transfer> transfers) {
     /** The goals of the planner, the most important first. */
     public enum Reason {
         DECOMMISSION("decommission"),
@@ -49,6 +50,23 @@ public record Plan(List<Move> moves, List<Transfer> transfers) {
         public long bytes() {
             return copies() * partition.bytes();
         }
+    }
+
+    /** A replica goes into a log directory: from another broker with a {@link Move}, or from another directory of its broker. */
+    public record Placement(PartitionLoad partition, int brokerId, String path) {
+        public PartitionId id() {
+            return partition.id();
+        }
+
+        /** Whether the replica stays on its broker. */
+        public boolean isLocal() {
+            return partition.replicas().contains(brokerId);
+        }
+    }
+
+    /** The moves between the log directories of a broker. */
+    public List<Placement> localMoves() {
+        return placements.stream().filter(Placement::isLocal).toList();
     }
 
     /** The leader of a partition hands over to an in-sync replica. */

@@ -21,13 +21,17 @@ public final class Planner {
      * @param maxMoves planning stops at this many moves, or one more to complete a swap
      * @param imbalancePercent leaders return to a broker that lacks more than this share of its own; 100 for never
      */
-    public record Scope(boolean balanceReplicas, int maxMoves, int imbalancePercent) {}
+    public record Scope(boolean balanceReplicas, int maxMoves, int imbalancePercent) {
+        /** As {@code maxMoves}, makes the plan a forecast of many rounds: its moves may use the space that earlier ones free. */
+        public static final int UNLIMITED = Integer.MAX_VALUE;
+    }
 
     private Planner() {}
 
     public static Plan plan(ClusterLoad cluster, Scope scope) {
         Layout layout = new Layout(cluster, scope.maxMoves());
         Repairs repairs = new Repairs(layout);
+        FreeSpaceGoal freeSpace = new FreeSpaceGoal(layout, repairs);
         ReplicaGoals replicas = new ReplicaGoals(layout);
         LeaderGoals leaders = new LeaderGoals(layout);
         LeaderRackGoal leaderRacks = new LeaderRackGoal(layout);
@@ -37,7 +41,7 @@ public final class Planner {
             repairs.evacuate();
             if (scope.balanceReplicas()) {
                 repairs.spreadOverRacks();
-                repairs.freeSpace();
+                freeSpace.relieve();
                 replicas.evenCounts();
                 replicas.evenBytes();
             }
@@ -49,6 +53,7 @@ public final class Planner {
             }
         }
         List<Plan.Move> moves = layout.moves();
-        return new Plan(moves, new Transfers(cluster, moves).plan(scope.imbalancePercent()));
+        return new Plan(
+                moves, layout.space().placements(), new Transfers(cluster, moves).plan(scope.imbalancePercent()));
     }
 }

@@ -4,15 +4,11 @@ import static io.flotilla.broker.balance.plan.Layout.NONE;
 
 import io.flotilla.broker.balance.plan.Plan.Reason;
 import java.util.Comparator;
-import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** The goals that move replicas from where they must not stay: brokers that leave, crowded racks and full disks. */
+/** The goals that move replicas from where they must not stay: brokers that leave, and crowded racks. */
 final class Repairs {
-    /** Replicas leave a broker whose disks are used beyond this share. */
-    static final double FULL = 0.85;
-
     private final Layout layout;
 
     Repairs(Layout layout) {
@@ -29,19 +25,29 @@ final class Repairs {
     }
 
     private void evacuate(int from) {
-        boolean gone = layout.broker(from).gone();
-        for (int partition : hostedBy(from)) {
-            if (layout.isOpen() && layout.partition(partition).hasLeader()) {
-                // A replica in a shared rack is better than none, but a decommission can wait for the right rack.
-                boolean mayShareRack = gone || layout.rackmates(partition, from, from) > 0;
-                moveToBest(
+        for (int partition : layout.hostedBy(from)) {
+            if (layout.isOpen()) {
+                replace(partition, from, layout.broker(from).gone(), true);
+            }
+        }
+    }
+
+    /**
+     * Moves a replica off a broker that leaves. Returns its new broker, or {@link Layout#NONE}.
+     *
+     * @param obeysCeiling false only to measure how much space is missing
+     */
+    int replace(int partition, int from, boolean gone, boolean obeysCeiling) {
+        // A replica in a shared rack is better than none, but a decommission can wait for the right rack.
+        boolean mayShareRack = gone || !layout.hasRack(from) || layout.rackmates(partition, from, from) > 0;
+        return !layout.partition(partition).hasLeader()
+                ? NONE
+                : moveToBest(
                         partition,
                         from,
                         gone ? Reason.BROKER_GONE : Reason.DECOMMISSION,
-                        to -> layout.usage(to, layout.size(partition)) <= 1
+                        to -> (!obeysCeiling || layout.space().fits(to, layout.size(partition)))
                                 && (mayShareRack || layout.rackmates(partition, to, from) == 0));
-            }
-        }
     }
 
     /** Moves replicas that share a rack to racks that have fewer of the partition. */
@@ -64,47 +70,15 @@ final class Repairs {
                         partition,
                         from,
                         Reason.RACK,
-                        to -> layout.rackmates(partition, to, from) < mates
-                                && layout.usage(to, layout.size(partition)) <= 1);
+                        to -> layout.hasRack(to)
+                                && layout.rackmates(partition, to, from) < mates
+                                && layout.space().fits(to, layout.size(partition)));
             }
         }
     }
 
-    /** Moves the largest replicas off full disks, as long as others have space. */
-    void freeSpace() {
-        for (int from : layout.available()) {
-            if (layout.usage(from, 0) > FULL) {
-                freeSpace(from);
-            }
-        }
-    }
-
-    private void freeSpace(int from) {
-        List<Integer> largestFirst = hostedBy(from).stream()
-                .filter(partition -> layout.size(partition) > 0
-                        && layout.partition(partition)
-                                .mayLeave(layout.broker(from).id()))
-                .sorted(Comparator.comparingLong(partition -> -layout.size(partition)))
-                .toList();
-        for (int partition : largestFirst) {
-            if (layout.isOpen() && layout.usage(from, 0) > FULL) {
-                moveToBest(
-                        partition,
-                        from,
-                        Reason.FREE_SPACE,
-                        to -> layout.usage(to, layout.size(partition)) <= Layout.COMFORTABLE
-                                && layout.keepsRacks(partition, from, to));
-            }
-        }
-    }
-
-    private List<Integer> hostedBy(int broker) {
-        return IntStream.range(0, layout.count(broker))
-                .mapToObj(index -> layout.hosted(broker, index))
-                .toList();
-    }
-
-    private void moveToBest(int partition, int from, Reason reason, IntPredicate allowed) {
+    /** Returns the replica's new broker, or {@link Layout#NONE} if none is allowed. */
+    int moveToBest(int partition, int from, Reason reason, IntPredicate allowed) {
         int best = NONE;
         for (int to : layout.available()) {
             if (!layout.holds(to, partition)
@@ -116,6 +90,7 @@ final class Repairs {
         if (best != NONE) {
             layout.move(partition, from, best, reason);
         }
+        return best;
     }
 
     /** Orders two destinations by the goals. */
@@ -126,7 +101,7 @@ final class Repairs {
         order = order != 0
                 ? order
                 : Boolean.compare(
-                        layout.usage(a, size) > Layout.COMFORTABLE, layout.usage(b, size) > Layout.COMFORTABLE);
+                        layout.space().fitsWithMargin(b, size), layout.space().fitsWithMargin(a, size));
         order = order != 0
                 ? order
                 : Boolean.compare(

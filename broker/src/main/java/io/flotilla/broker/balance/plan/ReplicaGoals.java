@@ -14,8 +14,6 @@ final class ReplicaGoals {
 
     private static final int TOPIC_PERCENT = 25;
     private static final int MIN_TOPIC_TOLERANCE = 2;
-    /** Disks whose usage differs by less are equally full, as when brokers share one. */
-    private static final double SAME_USAGE = 0.01;
 
     /** The first steps of a plan, which are carried out next, compare all candidates; later ones compare a sample. */
     private static final int THOROUGH_STEPS = 1_000;
@@ -115,13 +113,10 @@ final class ReplicaGoals {
     }
 
     private boolean mayMove(int partition, int from, int to) {
-        if (layout.holds(to, partition)
-                || !layout.isSettled(partition)
-                || !layout.keepsRacks(partition, from, to)
-                || !layout.keepsLeaderRack(partition, from, to)) {
-            return false;
-        }
-        double usage = layout.usage(to, layout.size(partition));
-        return usage <= Layout.COMFORTABLE || usage <= Math.min(1, layout.usage(from, 0) + SAME_USAGE);
+        return !layout.holds(to, partition)
+                && layout.isSettled(partition)
+                && layout.keepsRacks(partition, from, to)
+                && layout.keepsLeaderRack(partition, from, to)
+                && layout.space().fitsWithMargin(to, layout.size(partition));
     }
 }

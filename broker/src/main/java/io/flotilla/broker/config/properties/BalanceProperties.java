@@ -66,6 +66,16 @@ public final class BalanceProperties {
             .doc("The balancer starts moves only while fewer partitions than this are moving in the whole cluster."
                     + " From five brokers on, the default is five per broker.");
 
+    public static final Property<Integer> DISK_CEILING_PERCENT = SECTION.integer(
+                    "replica.rebalance.disk.ceiling.percent")
+            .range(10, 100)
+            .byDefault("85")
+            .changeable()
+            .since(FormatGate.SETTINGS_OF_FORMAT_8)
+            .doc(
+                    "No move of the balancer fills a log directory's disk beyond this share, and replicas leave a directory that passes it."
+                            + " `log.dir.min.free.bytes` counts as used. The metadata leader's value applies.");
+
     public static final Property<Long> REBALANCE_THROTTLED_RATE = SECTION.longInteger(
                     "replica.rebalance.throttled.rate")
             .range(1, Long.MAX_VALUE)

@@ -7,6 +7,7 @@ import io.flotilla.broker.balance.BalanceQueries;
 import io.flotilla.broker.balance.BalanceSettings;
 import io.flotilla.broker.balance.Balancer;
 import io.flotilla.broker.balance.Candidates;
+import io.flotilla.broker.balance.DirectoryRequests;
 import io.flotilla.broker.balance.Observer;
 import io.flotilla.broker.balance.TransferQueue;
 import io.flotilla.broker.balance.UsageSurvey;
@@ -57,7 +58,14 @@ public final class BalanceComponent implements Component {
                 config.get(BalanceProperties.LEADER_CONCURRENT_TRANSFERS),
                 parts.metrics()
                         .counter("flotilla_balancer_leader_transfers", "Leaderships that the balancer transferred"));
-        this.balancer = new Balancer(loop, observer, controller, parts::metadataReplica, transfers, parts.metrics());
+        this.balancer = new Balancer(
+                loop,
+                observer,
+                controller,
+                parts::metadataReplica,
+                transfers,
+                new DirectoryRequests(parts.controller()::askAll),
+                parts.metrics());
         this.queries = new BalanceQueries(loop, observer, controller, parts.assignments()::refreshed);
     }
 

@@ -69,6 +69,13 @@ public final class LogDirComponent implements Component {
                         "flotilla_log_directories_slow",
                         "Log directories that are much slower than the other brokers' disks")
                 .follow(() -> directories.working().filter(this::isSlow).count());
+        metrics.labelledGauge(
+                "flotilla_log_disk_used_ratio",
+                "Share of the disk that is used or reserved",
+                "directory",
+                () -> directories
+                        .working()
+                        .collect(Collectors.toMap(directory -> directory.path().toString(), LogDirectory::usedShare)));
         report(
                 "flotilla_log_disk_busy_ratio",
                 "Share of the last second spent writing and syncing",
@@ -109,6 +116,8 @@ public final class LogDirComponent implements Component {
         directories.watch();
         long minFreeBytes = parts.config().get(StorageProperties.MIN_FREE_BYTES);
         int formatVersion = parts.metadata().image().features().formatVersion();
+        directories.setCeilingPercent(
+                parts.layers(parts.metadata().image()).value(BalanceProperties.DISK_CEILING_PERCENT));
         directories.startUpkeep(minFreeBytes, formatVersion);
         parts.counters().tick(metadataLoaded ? parts.metadata().image().offset() : -1);
         sizeCaches();

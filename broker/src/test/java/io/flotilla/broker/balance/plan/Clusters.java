@@ -2,11 +2,13 @@ package io.flotilla.broker.balance.plan;
 
 import io.flotilla.broker.config.properties.LeaderPreference;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.BrokerState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
@@ -23,7 +25,22 @@ final class Clusters {
     private Clusters() {}
 
     static BrokerLoad broker(int id, String rack, BrokerState state) {
-        return new BrokerLoad(id, rack, state, false, DISK / 2, DISK);
+        return broker(id, rack, state, false, DISK / 2, DISK);
+    }
+
+    /** A broker with one log directory, or with none if {@code totalBytes} is 0. */
+    static BrokerLoad broker(int id, String rack, BrokerState state, boolean gone, long spareBytes, long totalBytes) {
+        DirectoryLoad directory = new DirectoryLoad("/data", totalBytes, totalBytes - spareBytes, 0, 0, Set.of());
+        return new BrokerLoad(id, rack, state, gone, totalBytes == 0 ? List.of() : List.of(directory));
+    }
+
+    static long spareBytes(BrokerLoad broker) {
+        return broker.directories().get(0).totalBytes()
+                - broker.directories().get(0).usedBytes();
+    }
+
+    static ClusterLoad cluster(List<BrokerLoad> brokers, List<PartitionLoad> partitions) {
+        return new ClusterLoad(brokers, partitions, NodeSet.EMPTY, 85);
     }
 
     /** Active brokers from 0 on, spread over the racks. */
@@ -83,7 +100,7 @@ final class Clusters {
                     ? BrokerState.of((byte) random.nextInt(3)).orElseThrow()
                     : BrokerState.ACTIVE;
             long spare = random.nextLong(-10, 1_000) * GIB;
-            brokers.add(new BrokerLoad(id, "rack" + random.nextInt(racks), state, false, spare, 1_000 * GIB));
+            brokers.add(broker(id, "rack" + random.nextInt(racks), state, false, spare, 1_000 * GIB));
         }
         List<PartitionLoad> partitions = new ArrayList<>();
         for (int topic = random.nextInt(1, 8); topic > 0; topic--) {
@@ -99,7 +116,7 @@ final class Clusters {
                         partition(topic, i, replicas, bytes, bytes >> 10, random.nextInt(10) == 0), preference));
             }
         }
-        return new ClusterLoad(brokers, partitions);
+        return cluster(brokers, partitions);
     }
 
     /** The cluster once the plan's moves have ended and its transfers have succeeded. */
@@ -116,15 +133,15 @@ final class Clusters {
                 .forEach(transfer -> changed.put(
                         transfer.id(),
                         with(transfer.partition(), transfer.partition().replicas(), transfer.to())));
-        return new ClusterLoad(
+        return cluster(
                 cluster.brokers().stream()
-                        .map(b -> new BrokerLoad(
+                        .map(b -> broker(
                                 b.id(),
                                 b.rack(),
                                 b.state(),
                                 b.gone(),
-                                b.spareBytes() - gained.getOrDefault(b.id(), 0L),
-                                b.totalBytes()))
+                                spareBytes(b) - gained.getOrDefault(b.id(), 0L),
+                                b.directories().get(0).totalBytes()))
                         .toList(),
                 cluster.partitions().stream()
                         .map(partition -> changed.getOrDefault(partition.id(), partition))

@@ -84,7 +84,7 @@ class PlannerTest {
             ClusterLoad random = Clusters.random(seed);
             int racks = 1 + (int) seed % 3;
             ClusterLoad cluster =
-                    balanced(new ClusterLoad(brokers(random.brokers().size(), racks), random.partitions()));
+                    balanced(Clusters.cluster(brokers(random.brokers().size(), racks), random.partitions()));
             assertThat(cluster.partitions())
                     .as("seed %d", seed)
                     .allMatch(p -> p.pinned()
@@ -97,7 +97,7 @@ class PlannerTest {
     void newBrokersGetTheirShareOfEachTopicWithTheFewestCopies() {
         List<PartitionLoad> partitions = new ArrayList<>(roundRobin(1, 15, 3, GIB));
         partitions.addAll(roundRobin(2, 15, 3, 0));
-        ClusterLoad cluster = new ClusterLoad(brokers(5, 1), partitions);
+        ClusterLoad cluster = Clusters.cluster(brokers(5, 1), partitions);
 
         assertThat(plan(cluster).moves().stream().mapToInt(Move::copies).sum()).isEqualTo(36);
         assertThat(perBroker(balanced(cluster), p -> 1)).containsOnly(18L);
@@ -108,10 +108,10 @@ class PlannerTest {
     @Test
     void replicasLeaveAFullDiskAndDoNotComeBackForTheirCount() {
         List<BrokerLoad> brokers = brokers(4, 1);
-        brokers.set(0, new BrokerLoad(0, "rack0", BrokerState.ACTIVE, false, 10 * GIB, 100 * GIB));
-        ClusterLoad cluster = balanced(new ClusterLoad(brokers, roundRobin(1, 40, 4, GIB)));
+        brokers.set(0, broker(0, "rack0", BrokerState.ACTIVE, false, 10 * GIB, 100 * GIB));
+        ClusterLoad cluster = balanced(Clusters.cluster(brokers, roundRobin(1, 40, 4, GIB)));
 
-        assertThat(cluster.brokers().get(0).spareBytes()).isBetween(15 * GIB, 16 * GIB);
+        assertThat(Clusters.spareBytes(cluster.brokers().get(0))).isBetween(15 * GIB, 16 * GIB);
         assertThat(plan(cluster).moves()).isEmpty();
     }
 
@@ -122,7 +122,7 @@ class PlannerTest {
             partitions.add(partition(i, 0, List.of(i % 2), i % 2 == 0 ? 10 * GIB : 0, 0, false));
             partitions.add(partition(i + 8, 0, List.of(i % 2, 1 - i % 2), 0, i % 2 == 0 ? 10 << 20 : 0, false));
         }
-        ClusterLoad cluster = balanced(new ClusterLoad(brokers(2, 1), partitions));
+        ClusterLoad cluster = balanced(Clusters.cluster(brokers(2, 1), partitions));
 
         assertThat(perBroker(cluster, PartitionLoad::bytes)).containsOnly(20 * GIB);
         assertThat(perLeader(cluster, PartitionLoad::bytesPerSecond)).containsOnly(20L << 20);
@@ -135,7 +135,7 @@ class PlannerTest {
         roundRobin(2, 12, 3, 0)
                 .forEach(p -> partitions.add(
                         Clusters.with(p, p.replicas().stream().map(id -> id + 3).toList(), p.leader() + 3)));
-        ClusterLoad cluster = balanced(new ClusterLoad(brokers(6, 1), partitions));
+        ClusterLoad cluster = balanced(Clusters.cluster(brokers(6, 1), partitions));
 
         assertThat(perBroker(cluster, PartitionLoad::bytes)).allMatch(replicas -> replicas >= 5 && replicas <= 7);
     }
@@ -147,10 +147,10 @@ class PlannerTest {
                         p.id(), p.replicas(), 0, List.of(0, 1), false, false, 0, 0, LeaderPreference.NONE))
                 .toList();
         List<BrokerLoad> brokers = brokers(4, 1);
-        assertThat(plan(new ClusterLoad(brokers, partitions)).moves()).isEmpty();
+        assertThat(plan(Clusters.cluster(brokers, partitions)).moves()).isEmpty();
 
-        brokers.set(2, new BrokerLoad(2, "rack0", BrokerState.ACTIVE, true, 0, 0));
-        assertThat(plan(new ClusterLoad(brokers, partitions)).moves())
+        brokers.set(2, broker(2, "rack0", BrokerState.ACTIVE, true, 0, 0));
+        assertThat(plan(Clusters.cluster(brokers, partitions)).moves())
                 .hasSize(9)
                 .allMatch(move ->
                         move.reason() == Reason.BROKER_GONE && !move.target().contains(2));
@@ -160,7 +160,7 @@ class PlannerTest {
     void drainsLeadersEvenlyFromABrokerInMaintenance() {
         List<BrokerLoad> brokers = brokers(3, 1);
         brokers.set(0, broker(0, "rack0", BrokerState.MAINTENANCE));
-        ClusterLoad cluster = new ClusterLoad(brokers, roundRobin(1, 12, 3, 0));
+        ClusterLoad cluster = Clusters.cluster(brokers, roundRobin(1, 12, 3, 0));
 
         assertThat(plan(cluster).moves()).isEmpty();
         assertThat(perLeader(balanced(cluster), p -> 1)).containsExactly(0L, 6L, 6L);
@@ -178,7 +178,7 @@ class PlannerTest {
                 9,
                 new PartitionLoad(
                         lagging.id(), lagging.replicas(), 2, List.of(1, 2), false, false, 0, 0, LeaderPreference.NONE));
-        ClusterLoad cluster = new ClusterLoad(brokers(3, 1), partitions);
+        ClusterLoad cluster = Clusters.cluster(brokers(3, 1), partitions);
 
         assertThat(Planner.plan(cluster, new Planner.Scope(false, 0, 20)).transfers())
                 .extracting(Transfer::to)
@@ -193,7 +193,7 @@ class PlannerTest {
             ClusterLoad random = Clusters.random(seed);
             List<BrokerLoad> brokers = brokers(random.brokers().size(), 4);
             for (PartitionLoad p :
-                    balanced(new ClusterLoad(brokers, random.partitions())).partitions()) {
+                    balanced(Clusters.cluster(brokers, random.partitions())).partitions()) {
                 ToIntFunction<Integer> rank =
                         id -> p.preference().rank(brokers.get(id).rack());
                 int best = p.replicas().stream().mapToInt(rank).min().orElseThrow();
@@ -210,7 +210,7 @@ class PlannerTest {
                 .map(p -> Clusters.preferring(p, "racks:rack0"))
                 .toList();
 
-        ClusterLoad cluster = balanced(new ClusterLoad(brokers(6, 6), partitions));
+        ClusterLoad cluster = balanced(Clusters.cluster(brokers(6, 6), partitions));
 
         assertThat(perLeader(cluster, p -> 1)).containsExactly(12L, 0L, 0L, 0L, 0L, 0L);
         assertThat(perBroker(cluster, p -> 1).subList(1, 6)).allMatch(count -> count == 4 || count == 5);
@@ -219,11 +219,11 @@ class PlannerTest {
     @Test
     void leadersSkipAFullBrokerForTheNextRack() {
         List<BrokerLoad> brokers = brokers(3, 3);
-        brokers.set(0, new BrokerLoad(0, "rack0", BrokerState.ACTIVE, false, -1, GIB));
+        brokers.set(0, broker(0, "rack0", BrokerState.ACTIVE, false, -1, GIB));
         PartitionLoad partition =
                 Clusters.preferring(partition(1, 0, List.of(0, 1, 2), 0, 0, false), "ordered_racks:rack0,rack2");
 
-        Plan plan = plan(new ClusterLoad(brokers, List.of(Clusters.with(partition, partition.replicas(), 1))));
+        Plan plan = plan(Clusters.cluster(brokers, List.of(Clusters.with(partition, partition.replicas(), 1))));
 
         assertThat(plan.moves()).isEmpty();
         assertThat(plan.transfers()).extracting(Transfer::to).containsExactly(2);
@@ -242,7 +242,7 @@ class PlannerTest {
             long bytes = random.nextLong(GIB << (i / 100 % 5));
             partitions.add(partition(i / 100, i % 100, replicas, bytes, bytes >> 14, false));
         }
-        ClusterLoad cluster = new ClusterLoad(brokers(100, racks), partitions);
+        ClusterLoad cluster = Clusters.cluster(brokers(100, racks), partitions);
 
         long start = cpuNanos();
         Plan plan = plan(cluster);
