@@ -1,12 +1,13 @@
 package io.flotilla.broker.clusterbackup;
 
-import io.flotilla.broker.clusterbackup.UnsavedRecords.Range;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.ControllerClient;
+import io.flotilla.broker.resume.UnsavedRecords;
+import io.flotilla.broker.resume.UnsavedRecords.Range;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.resume;
 
 import io.flotilla.wire.message.SavedOffsets.Offset;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.UUID;
  * Tracks from where one coordinator's groups can resume after a restore without skipping work. An application writes its output before
  * it commits, so an offset is safe once the store has every record that existed after the commit. Not thread-safe.
  */
-final class SafeOffsets {
+public final class SafeOffsets {
     /** Covers the usual lag of tiered topics. With a longer lag, the safe offsets advance in larger steps. */
     private static final int MAX_WAITING = 4;
 
@@ -33,7 +33,7 @@ final class SafeOffsets {
     private final List<Snapshot> waiting = new ArrayList<>();
 
     /** Continues from what an earlier coordinator saved. */
-    SafeOffsets(List<Offset> saved) {
+    public SafeOffsets(List<Offset> saved) {
         accept(saved);
     }
 
@@ -42,7 +42,7 @@ final class SafeOffsets {
      *
      * @param unsaved from a survey that began after {@code committed} was read
      */
-    List<Offset> advance(List<Offset> committed, UnsavedRecords unsaved) {
+    public List<Offset> advance(List<Offset> committed, UnsavedRecords unsaved) {
         waiting.replaceAll(
                 snapshot -> new Snapshot(snapshot.offsets(), snapshot.unsaved().remainingIn(unsaved)));
         waiting.add(new Snapshot(committed, unsaved));

@@ -1,4 +1,4 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.resume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.resume;
 
 import io.flotilla.broker.model.PartitionId;
 import java.util.HashMap;
@@ -9,20 +9,20 @@ import java.util.Map;
  *
  * @param ranges none is empty
  */
-record UnsavedRecords(Map<PartitionId, Range> ranges) {
-    static final UnsavedRecords NONE = new UnsavedRecords(Map.of());
+public record UnsavedRecords(Map<PartitionId, Range> ranges) {
+    public static final UnsavedRecords NONE = new UnsavedRecords(Map.of());
 
     /** The offsets from where a restore would end, up to the high watermark. */
-    record Range(long from, long to) {
+    public record Range(long from, long to) {
         /** Of a partition whose leader did not answer. A later answer bounds it. */
-        static final Range UNKNOWN = new Range(0, Long.MAX_VALUE);
+        public static final Range UNKNOWN = new Range(0, Long.MAX_VALUE);
 
-        Range span(Range other) {
+        public Range span(Range other) {
             return new Range(Math.min(from, other.from), Math.max(to, other.to));
         }
     }
 
-    UnsavedRecords {
+    public UnsavedRecords {
         ranges = new HashMap<>(ranges);
         ranges.values().removeIf(range -> range.from() >= range.to());
     }
