@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
@@ -34,13 +35,15 @@ final class VoterAnnouncement {
     private final Clock clock;
 
     /** By peer: how often in a row it has refused this process as a duplicate. */
-    private final Map<Integer, Integer> refusals = new HashMap<>();
+    private final Map<Integer, Integer> refusals = new ConcurrentHashMap<>();
 
     /** The time of the first handshake, or of the last such refusal. */
-    private long quietSinceNanos;
+    private volatile long quietSinceNanos;
 
-    private boolean started;
-    private boolean isCopy;
+    /** Set after {@link #quietSinceNanos}, so a reader that sees it has a valid time. */
+    private volatile boolean started;
+
+    private volatile boolean isCopy;
 
     VoterAnnouncement(PeerIdentity identity, Clock clock) {
         this.identity = identity;
@@ -48,10 +51,10 @@ final class VoterAnnouncement {
     }
 
     /** Records whether a peer's answer to a handshake says that another process has this node id. */
-    synchronized void answered(int peer, boolean duplicate) {
+    void answered(int peer, boolean duplicate) {
         if (duplicate || !started) {
-            started = true;
             quietSinceNanos = clock.nanoTime();
+            started = true;
         }
         if (!duplicate) {
             refusals.remove(peer);
@@ -64,7 +67,7 @@ final class VoterAnnouncement {
     }
 
     /** Returns the voters for the next handshake, or none while this process may be a copy. */
-    synchronized List<PeerHelloRequest.Voter> voters() {
+    List<PeerHelloRequest.Voter> voters() {
         if (!started || isCopy || clock.nanoTime() - quietSinceNanos < QUIET_NANOS) {
             return List.of();
         }
