@@ -98,8 +98,7 @@ final class RecoverySimulation {
                 world.happened(),
                 world.now(),
                 run.oracle.acknowledgements(),
-                0,
-                world.trace().notes());
+0,0,world.trace().notes());
     }
 
     private void play() {

@@ -70,7 +70,7 @@ final class RestoreSimulation {
                 new Oracle(world),
                 variant,
                 plan.store() != RestorePlan.Store.NOTHING,
-                plan.properties());
+                plan.properties(options.seed()));
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
         this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());
@@ -97,8 +97,7 @@ final class RestoreSimulation {
                 world.happened(),
                 world.now(),
                 run.ledger.acknowledged().size(),
-                0,
-                world.trace().notes());
+0,run.cluster.merges(),world.trace().notes());
     }
 
     /** The world checks a goal only every few dozen events, which in a quiet cluster would be seconds apart. */

@@ -12,6 +12,7 @@ import java.util.List;
  * @param virtualNanos how long it took by its own time
  * @param acknowledged records that producers were told are kept
  * @param committed transactions whose commit was acknowledged
+ * @param merges of objects in the store
  * @param notes the newest notes of the trace, if one was asked for
  */
 record SimResult(
@@ -22,6 +23,7 @@ record SimResult(
         long virtualNanos,
         long acknowledged,
         long committed,
+        long merges,
         List<String> notes) {
     boolean passed() {
         return failure == null;

@@ -138,7 +138,7 @@ final class Simulation {
                 oracle,
                 taste.nextBoolean() ? variant.startingAtEpoch(LATE_EPOCH) : variant,
                 mix.tiered(),
-                mix.properties());
+                mix.properties(options.seed()));
         this.health = new Health(cluster, network);
         this.admin = new AdminWorkload(newClient("admin"), history, oracle, options.brokers(), ALL_TOPICS, PARTITIONS);
         this.moves = new DirectoryMoves(newClient("moves"), options.brokers());
@@ -193,7 +193,7 @@ final class Simulation {
                 simulation.world.now(),
                 simulation.count(event -> event instanceof Event.SendAcknowledged),
                 simulation.count(event -> event instanceof Event.TransactionCommitAnswered end && end.committed()),
-                simulation.trace.notes());
+simulation.cluster.merges(),simulation.trace.notes());
     }
 
     /** Returns the first thing found wrong, or null. A readable trace gets the brokers' logs, and after a failure their state. */

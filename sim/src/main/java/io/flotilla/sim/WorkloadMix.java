@@ -49,11 +49,12 @@ record WorkloadMix(
     }
 
     /** Returns the broker properties that these workloads need. */
-    Map<String, String> properties() {
+    Map<String, String> properties(long seed) {
         Map<String, String> properties = new TreeMap<>(StreamsWorkload.PROPERTIES);
         properties.putAll(ShareWorkload.properties());
         if (tiered) {
             properties.putAll(TierWorkload.PROPERTIES);
+            properties.putAll(TierWorkload.mergeProperties(seed));
             properties.put("log.backup.enable", "true");
             properties.put("remote.storage.backup.interval.ms", "2000");
         }

@@ -65,9 +65,11 @@ class RestoreSimulationTest {
         result.notes().forEach(System.out::println);
         Optional<String> problem = result.passed()
                 ? Optional.of("too few records were acknowledged").filter(text -> result.acknowledged() <= 20)
+                        .or(() -> Optional.of("no objects were merged")
+                                .filter(text -> plan.store() != Store.NOTHING && result.merges() == 0))
                 : Optional.of(result.failure().getMessage());
         String name = "seed %d, %s: ".formatted(seed, plan);
-        System.out.println(name + problem.orElse("passed"));
+        System.out.println(name + problem.orElse("passed with " + result.merges() + " merges"));
         return problem.map(name::concat);
     }
 }

@@ -98,6 +98,25 @@ class SupersededHistoryTest {
     }
 
     @Test
+    void aRestoredClusterRecoversTheObjectsThatItsFutureHasMerged() {
+        properties.put("remote.storage.object.bytes", "65536");
+        begin(TIERED);
+        write("a");
+        write("b");
+        List<MemoryFileSystem> snapshot = snapshots();
+        String replaced = leader().log().manifest().objects().get(1).key();
+        for (int i = 0; i < 14; i++) {
+            write("lost");
+        }
+        cluster.run(5_000);
+        assertThat(store.objects()).doesNotContainKey(replaced);
+
+        restore(snapshot);
+        write("c");
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "a", "b", "c");
+    }
+
+    @Test
     void uploadsThatNoSavedManifestNamesAreRestoredToo() {
         List<MemoryFileSystem> snapshot = begin(TIERED);
         String folder = Backups.manifestFolder(origin);

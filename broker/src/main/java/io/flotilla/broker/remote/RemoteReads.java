@@ -90,18 +90,17 @@ public final class RemoteReads {
      */
     public ReadResult read(RemoteRange range, long limitOffset, int maxBytes, boolean atLeastOne) {
         RemoteSelection selection = new RemoteSelection(range.fromOffset(), limitOffset, maxBytes, atLeastOne);
-        RemoteObject first = range.manifest().find(range.fromOffset()).orElse(null);
+        ObjectIndex previous = null;
         while (!selection.isFull() && selection.nextOffset() < range.toOffset()) {
             RemoteObject object = range.manifest().find(selection.nextOffset()).orElse(null);
-            if (object == null || first == null) {
+            if (object == null) {
                 return new ReadResult.StoreUnavailable();
             }
-            if (!object.origin().equals(first.origin()) || object.term() != first.term()) {
-                // A restore or an unsafe recovery can lose an abort marker, and the producer id then goes on
-                // committing.
+            ObjectIndex index = indexes.getIfPresent(object);
+            if (previous != null && index != null && previous.endOffset() == object.baseOffset() && !previous.isContinuedBy(index)) {
                 break;
             }
-            ObjectIndex index = indexes.getIfPresent(object);
+            previous = index;
             Chunk chunk = index == null ? null : Chunk.at(object, index, selection.nextOffset(), chunkBytes);
             ChunkBuffer.Entry entry = chunk == null ? null : buffer.get(chunk);
             if (index != null && chunk != null && entry != null) {

@@ -30,7 +30,7 @@ record AuditedCopy(Leadership leader, PartitionCopy copy) implements PartitionAu
 
     @Override
     public void listLost() {
-        copy.isListLost = true;
+        copy.listLost();
     }
 
     @Override

@@ -1,18 +1,23 @@
 package io.flotilla.broker.tier;
 
+import io.flotilla.broker.tier.backup.ListWriter;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.backup.SavedPartition;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies the committed manifest to the object store, for a restore. New objects wait for the backup interval, because each save writes
- * the whole manifest. A new log start does not wait, so that deleted records do not come back.
+ * Copies the committed manifest to the object store, for a restore. New objects wait for the backup interval, and so do merges.
+ * A new log start does not wait, so that deleted records do not come back.
  */
 final class ManifestBackup implements Job {
     private final Leadership leader;
     private final UndoWindow undo;
     private final TierServices services;
+    private final ListWriter writer;
+    private final ReplacedObjects replaced;
 
     // As last saved in this term; -1 before that.
     private long savedStart = -1;
@@ -24,6 +29,12 @@ final class ManifestBackup implements Job {
         this.leader = leader;
         this.undo = undo;
         this.services = services;
+        this.writer = new ListWriter(Backups.manifestFolder(leader.origin()));
+        this.replaced = new ReplacedObjects(services);
+    }
+
+    ReplacedObjects replaced() {
+        return replaced;
     }
 
     @Override
@@ -37,7 +48,7 @@ final class ManifestBackup implements Job {
             return false;
         }
         return leader.log().logStartOffset() != savedStart
-                || (leader.log().manifest().endOffset() != savedEnd && services.elapsedMs() >= dueMs);
+                || ((leader.log().manifest().endOffset() != savedEnd || replaced.awaitsSave()) && services.elapsedMs() >= dueMs);
     }
 
     @Override
@@ -48,12 +59,21 @@ final class ManifestBackup implements Job {
         return undo.keepExpired()
                 .thenCompose(nothing -> services.store().run(leader.replica().loop(), store -> {
                     leader.requireCurrent();
-                    if (!new Backups(store).savePartition(leader.origin(), revision, partition)) {
+                    if (!save(store, revision, partition)) {
                         throw new IllegalStateException(Backups.describeNewer(Backups.manifestFolder(leader.origin())));
                     }
                     return partition;
                 }))
                 .thenAccept(this::saved);
+    }
+
+    private boolean save(ObjectStore store, Revision revision, SavedPartition partition) throws ObjectStoreException {
+        return writer.save(
+                store,
+                revision,
+                partition.manifest().objects(),
+                services.maxInlineObjects(),
+                (out, inline) -> partition.withObjects(inline).write(out));
     }
 
     /** Where a restore from the manifest would end; -1 before this term's first save. */
@@ -63,11 +83,13 @@ final class ManifestBackup implements Job {
 
     /** Makes the next save due, because the store has lost the last. */
     void forget() {
+        writer.forget();
         savedStart = -1;
         savedEnd = -1;
     }
 
     private void saved(SavedPartition partition) {
+        replaced.saved();
         savedStart = partition.logStartOffset();
         savedEnd = partition.manifest().endOffset();
         dueMs = services.elapsedMs() + services.settings().backupIntervalMs();

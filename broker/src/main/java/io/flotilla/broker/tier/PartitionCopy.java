@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier;
 
+import io.flotilla.broker.tier.backup.ListWriter;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.Revision;
@@ -31,6 +32,8 @@ final class PartitionCopy {
     private final UndoWindow undo;
     private final TierServices services;
     private final IntSupplier formatVersion;
+    private final ListWriter writer;
+    private final ReplacedObjects replacedObjects;
 
     private boolean loaded;
     private boolean inStore;
@@ -55,6 +58,18 @@ final class PartitionCopy {
         this.undo = undo;
         this.services = services;
         this.formatVersion = formatVersion;
+        this.writer = new ListWriter(Generations.folder(leader.origin()));
+        this.replacedObjects = new ReplacedObjects(services);
+    }
+
+    ReplacedObjects replaced() {
+        return replacedObjects;
+    }
+
+    /** Makes the next round save the whole list again. */
+    void listLost() {
+        isListLost = true;
+        writer.forget();
     }
 
     BackupMode mode() {
@@ -134,11 +149,11 @@ final class PartitionCopy {
         Generation generation = next.generation();
         Revision revision = services.revision(leader.term(), ++saves);
         return call(objects -> {
-                    new Generations(objects, leader.origin()).save(next, revision);
+                    writer.save(objects, revision, generation.objects(), services.maxInlineObjects(), (out, inline) -> next.withObjects(inline).write(out));
                     return next;
                 })
                 .thenAccept(stored -> {
-                    // Objects leave a generation only at its start.
+                    // Only merges take objects from the middle, and those wait for a later sweep.
                     List<RemoteObject> before = saved.generation().objects();
                     hasGarbage |= !before.isEmpty() && !generation.objects().contains(before.get(0));
                     if (missingKey != null
@@ -147,6 +162,7 @@ final class PartitionCopy {
                                     .noneMatch(missingKey::equals)) {
                         missingKey = null;
                     }
+                    replacedObjects.saved();
                     inStore = true;
                     isListLost = false;
                     set(stored);

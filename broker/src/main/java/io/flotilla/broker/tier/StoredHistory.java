@@ -113,7 +113,16 @@ record StoredHistory(
                 .filter(name -> !own.names(name))
                 .filter(name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()))
                 .map(ObjectName::term);
-        return Stream.concat(saved, unsaved).toList();
+        return Stream.concat(Stream.concat(saved, unsaved), foreignMerges(own).map(RemoteObject::term)).toList();
+    }
+
+    /** A later manifest of the same records has merged objects, which may be the only ones left that hold them. */
+    private boolean hasForeignMerges(Manifest own) {
+        return tiered.manifest().index() > own.index()
+                && tiered.manifest().objects().stream()
+                        .anyMatch(theirs -> own.find(theirs.baseOffset())
+                                .filter(ours -> ours.endOffset() < theirs.endOffset())
+                                .isPresent());
     }
 
     /** A manifest also loses objects when tiering is switched off, but then it is the later one, and so are their replacements. */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes orphans: objects of the partition that no manifest will ever name, because their upload timed out or their leader lost its
+ * Deletes orphans: objects of the partition that no manifest will ever name, because a merge replaced them, their upload timed out or their leader lost its
  * term. It goes through the listing one page at a time.
  *
  * <p>A leader that has committed in its term knows every entry of earlier terms that can ever commit. It knows those of its own term
@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 final class Sweep implements Job {
     private final Leadership leader;
     private final UndoWindow undo;
+    private final ReplacedObjects replaced;
     private final TierServices services;
     private final String prefix;
     private long dueMs;
@@ -24,7 +25,8 @@ final class Sweep implements Job {
     /** The last key of the pass in progress, or empty. */
     private String after = "";
 
-    Sweep(Leadership leader, UndoWindow undo, TierServices services) {
+    Sweep(Leadership leader, UndoWindow undo, ReplacedObjects replaced, TierServices services) {
+        this.replaced = replaced;
         this.leader = leader;
         this.undo = undo;
         this.services = services;
@@ -62,6 +64,7 @@ final class Sweep implements Job {
                 .map(ObjectStore.Listed::key)
                 .filter(key -> ObjectName.parse(key.substring(prefix.length()))
                         .filter(name -> isOfThisHistory(name) && !manifest.names(name))
+.filter(name -> !replaced.spares(name, manifest.objects()))
                         .isPresent())
                 .toList();
     }

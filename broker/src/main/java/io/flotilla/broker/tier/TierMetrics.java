@@ -8,6 +8,7 @@ import io.flotilla.broker.metrics.Metrics;
 public final class TierMetrics {
     final Counter uploadedBytes;
     final Counter uploadedObjects;
+    final Counter mergedObjects;
     final Counter deletedObjects;
     final Counter lostObjects;
     final Counter errors;
@@ -19,6 +20,7 @@ public final class TierMetrics {
     public TierMetrics(Metrics metrics) {
         uploadedBytes = metrics.counter("flotilla_remote_uploaded_bytes", "Bytes uploaded to the object store");
         uploadedObjects = metrics.counter("flotilla_remote_uploaded_objects", "Objects uploaded to the object store");
+        mergedObjects = metrics.counter("flotilla_remote_merged_objects", "Small objects that merges have replaced");
         deletedObjects = metrics.counter("flotilla_remote_deleted_objects", "Objects deleted from the object store");
         lostObjects = metrics.counter(
                 "flotilla_remote_lost_objects", "Saved objects that this broker found missing or corrupt");

@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier;
 
+import io.flotilla.broker.tier.backup.ListWriter;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -30,6 +31,11 @@ public record TierServices(
     /** The revision of a save by this broker. Any thread. */
     public Revision revision(int term, long position) {
         return new Revision(term, position, allows(FormatGate.SUPERSEDED_HISTORIES) ? startedMs : 0);
+    }
+
+    /** How many objects a saved list names before it moves them to a part; see {@link ListWriter}. Any thread. */
+    int maxInlineObjects() {
+        return allows(FormatGate.MERGED_OBJECTS) ? Math.min(128, 8 * settings.mergeObjects()) : Integer.MAX_VALUE;
     }
 
     /** The loans in a store, as of now. Any thread. */

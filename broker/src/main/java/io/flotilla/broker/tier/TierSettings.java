@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 /** A broker's settings for uploads and sweeps; see {@link UploadProperties}. */
 public record TierSettings(
         int objectBytes,
+        int mergeObjects,
         long uploadIntervalMs,
         long sweepIntervalMs,
         long backupIntervalMs,
@@ -17,6 +18,7 @@ public record TierSettings(
     public static TierSettings of(BrokerConfig config) {
         return new TierSettings(
                 config.get(UploadProperties.OBJECT_BYTES),
+                config.get(UploadProperties.MERGE_OBJECTS),
                 config.get(UploadProperties.INTERVAL_MS),
                 config.get(UploadProperties.SWEEP_INTERVAL_MS),
                 config.get(UploadProperties.BACKUP_INTERVAL_MS),

@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier;
 
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.ReplicaView;
@@ -43,14 +44,19 @@ final class TieredPartition {
 
     private static final class Turn {
         final Job job;
+        final Backoff backoff;
+
+        /** The pause after its last run; 0 if that succeeded. */
         long backoffMs;
+
         long notBeforeMs = Long.MIN_VALUE;
         /** Why its last run failed, or null. */
         @Nullable
         String problem;
 
-        Turn(Job job) {
+        Turn(Job job, TierSettings settings) {
             this.job = job;
+            this.backoff = new Backoff(settings.pollMs(), settings.maxBackoffMs());
         }
     }
 
@@ -87,7 +93,7 @@ final class TieredPartition {
 
     /** @param outageMs for how long this broker has been unable to reach the store */
     TieredPartition(
-            Leadership leader, TierServices services, IntSupplier formatVersion, Slots copySlots, long outageMs) {
+            Leadership leader, TierServices services, IntSupplier formatVersion, Slots copySlots, Slots mergeSlots, long outageMs) {
         this.leader = leader;
         this.services = services;
         this.undo = new UndoWindow(leader, services, this::sweepCopies);
@@ -101,18 +107,26 @@ final class TieredPartition {
         this.audits = List.of(tieredAudit, new PartitionAudit(leader, new AuditedCopy(leader, copy), services));
         this.inheritedOffset = leader.replica().highWatermark();
         backupLag.inherit(inheritedOffset, services.elapsedMs() - outageMs);
-        turns.add(new Turn(takeover));
-        audits.forEach(audit -> turns.add(new Turn(audit)));
-        turns.add(new Turn(repair));
-        turns.add(new Turn(uploads));
-        turns.add(new Turn(new LocalRetention(leader, tieredAudit, repair, services)));
-        turns.add(new Turn(manifestBackup));
-        turns.add(new Turn(new Expiry(leader, undo, manifestBackup, services.store())));
-        turns.add(new Turn(new Sweep(leader, undo, services)));
-        turns.add(new Turn(new CopyUploads(leader, copy, services, copySlots)));
-        turns.add(new Turn(new CopySweep(leader, undo, copy, manifestBackup, services)));
-        turns.add(new Turn(undo));
-        turns.add(new Turn(superseded));
+        add(takeover);
+        audits.forEach(this::add);
+        add(repair);
+        add(uploads);
+        add(new LocalRetention(leader, tieredAudit, repair, services));
+        add(manifestBackup);
+        add(new Expiry(leader, undo, manifestBackup, services.store()));
+        add(new Sweep(leader, undo, manifestBackup.replaced(), services));
+        add(new CopyUploads(leader, copy, services, copySlots));
+        add(new CopySweep(leader, undo, copy, manifestBackup, services));
+        add(undo);
+        add(superseded);
+        MergedTiers tiers = new MergedTiers(leader, repair, manifestBackup.replaced());
+        add(new MergeRecovery(leader, repair, tiers, services));
+        add(new Merges(leader, tiers, services, mergeSlots));
+        add(new Merges(leader, new MergedCopy(leader, copy), services, mergeSlots));
+    }
+
+    private void add(Job job) {
+        turns.add(new Turn(job, services.settings())) ;
     }
 
     /** The replica's settings may be newer than {@link #dormant}. */
@@ -315,11 +329,11 @@ final class TieredPartition {
     private void finished(Turn turn, @Nullable Throwable failure) {
         busy = false;
         if (failure == null) {
+            turn.backoff.reset();
             turn.backoffMs = 0;
             turn.problem = null;
         } else if (leader.isCurrent()) {
-            TierSettings settings = services.settings();
-            turn.backoffMs = Math.min(Math.max(2 * turn.backoffMs, settings.pollMs()), settings.maxBackoffMs());
+            turn.backoffMs = turn.backoff.nextMs();
             turn.notBeforeMs = services.elapsedMs() + turn.backoffMs;
             Throwable cause = Futures.cause(failure);
             turn.problem = cause.getMessage();

@@ -35,6 +35,8 @@ public final class TieredPartitions {
     /** Copies leave half of the threads to tiering, the cluster's state and commands. */
     private final Slots copySlots;
 
+    private final Slots mergeSlots = new Slots(Merges.MAX_RUNNING);
+
     private final PeriodicTask polls;
     private final PeriodicTask dormantPolls;
     private final PeriodicTask probes;
@@ -193,6 +195,7 @@ public final class TieredPartitions {
                 services,
                 formatVersion,
                 copySlots,
+                mergeSlots,
                 now - Math.min(now, outageSinceMs));
     }
 

@@ -33,6 +33,9 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
     private final NavigableMap<Long, RemoteObject> pending = new TreeMap<>();
     private final NavigableMap<Long, RemoteObject> gone = new TreeMap<>();
 
+    /** How often an object has entered {@link #gone}. */
+    private long lossCount;
+
     TieredRepair(Leadership leader, Uploads uploads, ManifestBackup manifest, TierServices services) {
         this.leader = leader;
         this.uploads = uploads;
@@ -76,7 +79,11 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
                 gone.remove(end);
             } else if (!pending.containsKey(end) && !gone.containsKey(end)) {
                 fresh.add(object);
-                (leader.log().tiering().holds(object) ? pending : gone).put(end, object);
+                if (leader.log().tiering().holds(object)) {
+                    pending.put(end, object);
+                } else {
+                    giveUp(object);
+                }
             }
         }
         refresh();
@@ -84,6 +91,21 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
             services.logThrottle().log(LOG.atError(), "{}: {}", leader.replica().name(), describeLoss());
         }
         return fresh;
+    }
+
+    private void giveUp(RemoteObject object) {
+        gone.put(object.endOffset(), object);
+        lossCount++;
+    }
+
+    /** Rises whenever a missing object turns out to be beyond a rebuild. */
+    long lossCount() {
+        return lossCount;
+    }
+
+    /** The missing objects beyond a rebuild that end after one offset, and at most at another. */
+    List<RemoteObject> goneBetween(long fromOffset, long toOffset) {
+        return List.copyOf(gone.subMap(fromOffset, false, toOffset, true).values());
     }
 
     /** Forgets the objects that the log no longer needs. Call it before each poll. */
@@ -148,7 +170,7 @@ final class TieredRepair implements Job, PartitionAudit.Subject {
         return rebuild(object).thenAccept(rebuilt -> {
             pending.remove(object.endOffset());
             if (!rebuilt) {
-                gone.put(object.endOffset(), object);
+                giveUp(object);
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.remote;
 
+import io.flotilla.log.index.AbortedTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
@@ -45,7 +46,7 @@ class RemoteReadsTest {
     private RemoteReads reads = store.reads(BUFFER_BYTES, metrics);
     private final List<RemoteObject> objects = new ArrayList<>();
     private Origin origin = new Origin("cluster", new UUID(1, 2), 0);
-    private int uploadTerm = TERM;
+    private List<AbortedTransaction> aborted = List.of();
     private long endOffset;
 
     private void addObject(int batches, boolean empty) throws IOException {
@@ -72,14 +73,14 @@ class RemoteReadsTest {
         SmallFiles.write(disk, range.file(), segment.nioBuffer());
         ObjectWriter.Plan plan = new ObjectWriter.Plan(
                 origin,
-                uploadTerm,
+                TERM,
                 0,
                 0,
                 base,
                 endOffset,
                 maxBytes,
                 List.of(new EpochStart(TERM, 0)),
-                (from, to) -> List.of());
+                (from, to) -> aborted);
         PreparedObject object = ObjectWriter.prepare(disk, List.of(range), plan).orElseThrow();
         store.put(object.object().key(), object);
         objects.add(object.object());
@@ -371,13 +372,12 @@ class RemoteReadsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aReadEndsWhereARestoredOrRecoveredHistoryDoes(boolean restored) throws IOException {
+    void aReadEndsWhereAHistoryHasLostAnAbortMarker(boolean lost) throws IOException {
+        aborted = List.of(new AbortedTransaction(7, 0, 5));
         addObject(1, false);
         addObject(1, false);
-        if (restored) {
-            origin = new Origin("restored", new UUID(3, 4), 0);
-        } else {
-            uploadTerm += 1_000;
+        if (lost) {
+            aborted = List.of();
         }
         addObject(1, false);
         for (int round = 0; round < 2; round++, loop.run()) {
@@ -386,7 +386,7 @@ class RemoteReadsTest {
         RemoteRange all = new RemoteRange(new Manifest(1, TERM, objects, List.of(), 3, 3), 0, 3);
         ReadResult.Tiered read = (ReadResult.Tiered) reads.read(all, 3, BUFFER_BYTES, true);
         read.bytes().release();
-        assertThat(read.nextOffset()).isEqualTo(2);
+        assertThat(read.nextOffset()).isEqualTo(lost ? 2 : 3);
     }
 
     @Test

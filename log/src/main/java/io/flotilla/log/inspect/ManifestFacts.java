@@ -15,6 +15,8 @@ final class ManifestFacts {
     static void add(Fact fact, ManifestChange change) {
         if (change instanceof ManifestChange.Uploaded uploaded) {
             add(fact.with("change", "uploaded"), uploaded.object());
+        } else if (change instanceof ManifestChange.Merged merged) {
+            add(fact.with("change", "merged"), merged.object());
         } else if (change instanceof ManifestChange.LocalStart start) {
             fact.with("change", "local-start").with("offset", start.offset());
         } else if (change instanceof ManifestChange.Deleted deleted) {

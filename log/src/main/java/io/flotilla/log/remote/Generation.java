@@ -60,8 +60,12 @@ public record Generation(
 
     /** With gaps in place of the other objects. */
     public Generation retain(Predicate<RemoteObject> kept) {
-        return new Generation(
-                startOffset, endOffset, lastEpoch, objects.stream().filter(kept).toList(), purgedOffset, cleanedOffset);
+        return withObjects(objects.stream().filter(kept).toList());
+    }
+
+    /** Returns the same generation with another list of objects. */
+    public Generation withObjects(List<RemoteObject> others) {
+        return new Generation(startOffset, endOffset, lastEpoch, others, purgedOffset, cleanedOffset);
     }
 
     /** Where its first batch begins; at most the log start. */

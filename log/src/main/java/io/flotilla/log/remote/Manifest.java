@@ -43,12 +43,12 @@ public record Manifest(
 
     /** The objects that end after an offset, oldest first. */
     public List<RemoteObject> from(long offset) {
-        return objects.subList(countBelow(offset), objects.size());
+        return RemoteObject.endingAfter(objects, offset);
     }
 
     /** The objects that end at or below an offset, oldest first. */
     public List<RemoteObject> below(long offset) {
-        return objects.subList(0, countBelow(offset));
+        return objects.subList(0, objects.size() - from(offset).size());
     }
 
     /** The object that holds an offset. */
@@ -88,6 +88,10 @@ public record Manifest(
             return start.offset() > localStartOffset && start.offset() <= endOffset;
         } else if (change instanceof ManifestChange.Cleared cleared) {
             return cleared.logStartOffset() >= localStartOffset;
+        } else if (change instanceof ManifestChange.Merged merged) {
+            RemoteObject object = merged.object();
+            return find(object.baseOffset()).filter(first -> first.baseOffset() == object.baseOffset()).isPresent()
+                    && find(object.endOffset() - 1).filter(last -> last.endOffset() == object.endOffset()).isPresent();
         }
         return true;
     }
@@ -107,8 +111,16 @@ public record Manifest(
             return new Manifest(entryIndex, entryTerm, objects, epochs, endOffset, start.offset());
         } else if (change instanceof ManifestChange.Deleted deleted) {
             return without(entryIndex, entryTerm, deleted.offset());
+        } else if (change instanceof ManifestChange.Merged merged) {
+            return new Manifest(
+                    entryIndex, entryTerm, merged.object().replaceRunIn(objects), epochs, endOffset, localStartOffset);
         }
         return new Manifest(entryIndex, entryTerm, List.of(), List.of(), localStartOffset, localStartOffset);
+    }
+
+    /** Returns the same manifest with another list of objects. */
+    public Manifest withObjects(List<RemoteObject> others) {
+        return new Manifest(index, term, others, epochs, endOffset, localStartOffset);
     }
 
     /** The manifest without the objects that end after an offset. */
@@ -145,19 +157,5 @@ public record Manifest(
         }
         return new Manifest(
                 entryIndex, entryTerm, rest, epochs.subList(firstEpoch, epochs.size()), endOffset, localStartOffset);
-    }
-
-    private int countBelow(long offset) {
-        int low = 0;
-        int high = objects.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (objects.get(middle).endOffset() <= offset) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
     }
 }

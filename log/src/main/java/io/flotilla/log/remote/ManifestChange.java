@@ -12,6 +12,9 @@ public sealed interface ManifestChange {
      */
     record Uploaded(RemoteObject object, List<EpochStart> epochs, long logStartOffset) implements ManifestChange {}
 
+    /** An object in the store replaces the run of objects that starts and ends where it does. */
+    record Merged(RemoteObject object) implements ManifestChange {}
+
     /** Replicas may drop their local segments below an offset, which must not be beyond the manifest's end. */
     record LocalStart(long offset) implements ManifestChange {}
 

@@ -15,6 +15,7 @@ public final class ManifestCodec {
     private static final byte LOCAL_START = 1;
     private static final byte DELETED = 2;
     private static final byte CLEARED = 3;
+    private static final byte MERGED = 4;
 
     private ManifestCodec() {}
 
@@ -31,6 +32,9 @@ public final class ManifestCodec {
             out.writeByte(DELETED).writeLong(deleted.offset());
         } else if (change instanceof ManifestChange.Cleared cleared) {
             out.writeByte(CLEARED).writeLong(cleared.logStartOffset());
+        } else if (change instanceof ManifestChange.Merged merged) {
+            out.writeByte(MERGED).writeLong(merged.object().baseOffset());
+            writeObjects(out, List.of(merged.object()));
         }
         return out;
     }
@@ -51,6 +55,7 @@ public final class ManifestCodec {
                 case LOCAL_START -> new ManifestChange.LocalStart(offset);
                 case DELETED -> new ManifestChange.Deleted(offset);
                 case CLEARED -> new ManifestChange.Cleared(offset);
+                case MERGED -> new ManifestChange.Merged(readObjects(in).get(0));
                 default -> throw new IllegalArgumentException("unknown kind of manifest change: " + kind);
             };
         } catch (IndexOutOfBoundsException e) {

@@ -34,6 +34,11 @@ public record ObjectName(long baseOffset, long endOffset, int term, long nonce) 
         }
     }
 
+    /** Whether this object holds all offsets of another. */
+    public boolean covers(ObjectName other) {
+        return baseOffset <= other.baseOffset && other.endOffset <= endOffset;
+    }
+
     @Override
     public String toString() {
         return String.format(Locale.ROOT, "%020d-%020d-%d-%016x.records", baseOffset, endOffset, term, nonce);

@@ -1,5 +1,8 @@
 package io.flotilla.log.remote;
 
+import java.util.List;
+import java.util.ArrayList;
+
 /**
  * One entry of a {@link Manifest}: an object that holds whole batches of a range of offsets, followed by their indexes. It takes 80
  * bytes of heap, because the entries of a manifest share their origin.
@@ -47,6 +50,34 @@ public record RemoteObject(
     /** The time from which {@code retention.ms} counts. */
     public long newestMs() {
         return maxTimestamp >= 0 ? maxTimestamp : uploadedMs;
+    }
+
+    /** Returns a view of those objects of a sorted list that end after an offset. */
+    public static List<RemoteObject> endingAfter(List<RemoteObject> objects, long offset) {
+        int low = 0;
+        int high = objects.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (objects.get(middle).endOffset() <= offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return objects.subList(low, objects.size());
+    }
+
+    /** Returns a list in which this object has replaced those whose offsets it holds. */
+    public List<RemoteObject> replaceRunIn(List<RemoteObject> objects) {
+        List<RemoteObject> result = new ArrayList<>(objects.size());
+        for (RemoteObject object : objects) {
+            if (object.endOffset <= baseOffset || object.baseOffset >= endOffset) {
+                result.add(object);
+            } else if (object.baseOffset == baseOffset) {
+                result.add(object.origin.equals(origin) ? withOrigin(object.origin) : this);
+            }
+        }
+        return result;
     }
 
     RemoteObject withOrigin(Origin shared) {

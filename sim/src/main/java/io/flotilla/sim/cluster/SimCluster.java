@@ -374,4 +374,9 @@ public final class SimCluster {
     public static void numberRack(Map<String, String> properties, int broker) {
         properties.computeIfPresent("broker.rack", (name, prefix) -> prefix + (1 + (broker - 1) % 3));
     }
+
+    /** How many merged objects the store has received. */
+    public long merges() {
+        return tiers == null ? 0 : tiers.merges();
+    }
 }

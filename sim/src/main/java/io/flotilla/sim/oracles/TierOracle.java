@@ -1,5 +1,6 @@
 package io.flotilla.sim.oracles;
 
+import java.util.HashSet;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
@@ -35,6 +36,8 @@ public final class TierOracle {
     private final UndoOracle undo;
     private final Map<PartitionId, Truth> truths = new LinkedHashMap<>();
 
+    private long merges;
+
     /** What any replica of a partition knows to be committed. */
     private static final class Truth {
         final Map<Long, Manifest> byIndex = new HashMap<>();
@@ -55,6 +58,7 @@ public final class TierOracle {
         this.store = store;
         this.backups = new BackupOracle(world, store);
         store.beforeDelete(this::checkDeletion);
+        store.afterPut(key -> merges += isMerged(key) ? 1 : 0);
         this.undo = new UndoOracle(world, store);
     }
 
@@ -100,6 +104,26 @@ public final class TierOracle {
         if (problem != null) {
             world.fail(replica.name() + " on broker " + machine.id() + " " + problem, null);
         }
+    }
+
+    /** How many merged objects the store has received. */
+    public long merges() {
+        return merges;
+    }
+
+    /** Whether an object spans exactly two or more stored ones. */
+    private boolean isMerged(String key) {
+        String folder = key.substring(0, key.lastIndexOf('/') + 1);
+        ObjectName name = ObjectName.parse(key.substring(folder.length())).orElse(null);
+        if (name == null) {
+            return false;
+        }
+        Set<Long> reached = new HashSet<>(Set.of(name.baseOffset()));
+        store.objects().subMap(folder, folder + "~").keySet().stream()
+                .flatMap(other -> ObjectName.parse(other.substring(folder.length())).stream())
+                .filter(other -> !other.covers(name) && reached.contains(other.baseOffset()))
+                .forEach(other -> reached.add(other.endOffset()));
+        return name.baseOffset() > 0 && reached.contains(name.endOffset());
     }
 
     private @Nullable String problemOf(Truth truth) {

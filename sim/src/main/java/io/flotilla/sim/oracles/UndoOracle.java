@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks the delay of deletions in the store. A committed tiered object goes only by way of the undo list, and no object on that list goes
+ * Checks the delay of deletions in the store. A committed tiered object goes only by way of a merge or the undo list, and no object on that list goes
  * before its time, even by the fastest clock of the run.
  */
 @NullMarked
@@ -86,6 +86,10 @@ final class UndoOracle {
         Manifest manifest = replica.log().manifest();
         if (manifest.index() > truth.manifestIndex) {
             truth.manifestIndex = manifest.index();
+            // A merge deletes no record, so its sources need no undo list.
+            truth.committed.removeIf(name -> manifest.find(name.baseOffset())
+                    .filter(object -> object.name().covers(name))
+                    .isPresent() && !manifest.names(name));
             manifest.from(replica.log().logStartOffset()).forEach(object -> truth.committed.add(object.name()));
         }
     }

@@ -1,5 +1,6 @@
 package io.flotilla.sim.workloads;
 
+import java.util.SplittableRandom;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
@@ -141,5 +142,13 @@ public final class TierWorkload implements Workload {
     @Override
     public @Nullable String unfinished() {
         return changing > 0 ? "a change of tiered storage is not accepted" : null;
+    }
+
+    /** Returns thresholds so small that a short run merges objects, and saves lists in parts. */
+    public static Map<String, String> mergeProperties(long seed) {
+        RandomGenerator random = new SplittableRandom(seed * 31);
+        return Map.of(
+                "remote.storage.merge.objects", String.valueOf(random.nextInt(2, 5)),
+                "remote.storage.object.bytes", String.valueOf(2_048 << (2 * random.nextInt(4))));
     }
 }

@@ -79,6 +79,8 @@ public enum FormatGate {
     TOPIC_RULE_EXTENSIONS(7),
     /** The settings that format 8 added. */
     SETTINGS_OF_FORMAT_8(8),
+    /** A manifest entry replaces a run of objects, and long lists of objects are saved in parts. */
+    MERGED_OBJECTS(8),
     /** Every leader spares the objects of superseded histories, and the keys of revisions end with the broker's start time. */
     SUPERSEDED_HISTORIES(8);
 

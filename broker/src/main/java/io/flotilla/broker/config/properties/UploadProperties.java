@@ -1,5 +1,6 @@
 package io.flotilla.broker.config.properties;
 
+import io.flotilla.log.remote.MergeRule;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
 import io.flotilla.wire.format.FormatGate;
@@ -49,11 +50,16 @@ public final class UploadProperties {
             .doc(
                     "A leader uploads records at the latest when they have waited this many milliseconds, however few they are.");
 
+    public static final Property<Integer> MERGE_OBJECTS = SECTION.integer("remote.storage.merge.objects")
+            .range(1, MergeRule.MAX_OBJECTS)
+            .byDefault("16")
+            .doc("A leader merges a partition's newest small objects once it has this many of similar size. 1 switches all merges off.");
+
     public static final Property<Long> SWEEP_INTERVAL_MS = SECTION.longInteger("remote.storage.sweep.interval.ms")
             .range(100, 604_800_000)
             .byDefault("3600000")
             .doc(
-                    "How often a leader lists its partition's objects and deletes those that failed uploads left, in milliseconds.");
+                    "How often a leader lists its partition's objects and deletes those that merges and failed uploads left, in milliseconds.");
 
     public static final Property<Long> BACKUP_INTERVAL_MS = SECTION.longInteger("remote.storage.backup.interval.ms")
             .range(10, 604_800_000)

@@ -1,5 +1,7 @@
 package io.flotilla.broker.tier.backup;
 
+import java.util.function.BiFunction;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
@@ -24,6 +26,12 @@ public final class Folders {
     /** The format version that this release writes and reads. */
     static final short VERSION = 0;
 
+    /** The version of a revision that begins with its {@link ListPart}s. */
+    private static final short VERSION_WITH_PARTS = 1;
+
+    /** How often a reader starts over because a save has deleted what it was reading. */
+    private static final int MAX_RETRIES = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
     private static final int MAGIC = 0x464c424b; // "FLBK"
     private static final int CHECKED_FROM = 8;
@@ -40,22 +48,35 @@ public final class Folders {
 
     /** Stores a revision, and then deletes the earlier ones. Returns whether it is the newest. */
     public boolean save(String folder, Revision revision, Consumer<ByteBuf> writer) throws ObjectStoreException {
-        put(folder + revision, writer);
+        return save(folder, revision, List.of(), writer);
+    }
+
+    boolean save(String folder, Revision revision, List<ListPart> parts, Consumer<ByteBuf> writer)
+            throws ObjectStoreException {
+        put(folder + revision, parts.isEmpty() ? encode(VERSION, writer) : encode(VERSION_WITH_PARTS, out -> {
+            out.writeInt(parts.size());
+            parts.forEach(part -> part.write(out));
+            writer.accept(out);
+        }));
         return deleteBefore(folder, revision);
     }
 
     /** Stores a state of another history where no save deletes it. Returns its key. */
     public String saveSuperseded(String folder, long nowMs, Consumer<ByteBuf> writer) throws ObjectStoreException {
         String key = folder + Superseded.name(nowMs, Revision.ONLY);
-        put(key, writer);
+        put(key, encode(VERSION, writer));
         return key;
     }
 
-    private void put(String key, Consumer<ByteBuf> writer) throws ObjectStoreException {
-        ByteBuf out = Unpooled.buffer().writeInt(MAGIC).writeInt(0).writeShort(VERSION);
+    void put(String key, byte[] bytes) throws ObjectStoreException {
+        store.put(key, ObjectStore.Content.of(bytes));
+    }
+
+    static byte[] encode(short version, Consumer<ByteBuf> writer) {
+        ByteBuf out = Unpooled.buffer().writeInt(MAGIC).writeInt(0).writeShort(version);
         writer.accept(out);
         out.setInt(Integer.BYTES, crcOf(out));
-        store.put(key, ObjectStore.Content.of(ByteBufUtil.getBytes(out)));
+        return ByteBufUtil.getBytes(out);
     }
 
     /** Copies a revision of another history to where no save deletes it. */
@@ -150,7 +171,33 @@ public final class Folders {
                 : Optional.of(read(Superseded.choose(revisions, supersededMs), reader));
     }
 
+    /**
+     * Reads the newest revision of what a {@link ListWriter} saved, if there is any.
+     *
+     * @param reader gets the revision's body, and the objects that precede those of the body
+     */
+    public <T> Optional<T> newestList(String folder, BiFunction<ByteBuf, List<RemoteObject>, T> reader)
+            throws IOException {
+        for (int retries = 0; ; retries++) {
+            List<Listed> revisions = listAll(folder);
+            try {
+                return revisions.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(readList(Superseded.choose(revisions, Superseded.NONE), reader));
+            } catch (ObjectStoreException e) {
+                if (e.kind() != ObjectStoreException.Kind.NOT_FOUND || retries == MAX_RETRIES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     public <T> T read(Listed object, Function<ByteBuf, T> reader) throws ObjectStoreException, CorruptObjectException {
+        return readList(object, (body, older) -> reader.apply(body));
+    }
+
+    private <T> T readList(Listed object, BiFunction<ByteBuf, List<RemoteObject>, T> reader)
+            throws ObjectStoreException, CorruptObjectException {
         String key = object.key();
         if (object.size() < HEADER_BYTES || object.size() > MAX_BYTES) {
             throw new CorruptObjectException(key, "has " + object.size() + " bytes");
@@ -160,14 +207,33 @@ public final class Folders {
             throw new CorruptObjectException(key, "fails its CRC");
         }
         short version = in.readShort();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_WITH_PARTS) {
             throw new CorruptObjectException(
-                    key, "has format version " + version + ", and this release reads only version " + VERSION);
+                    key, "has format version " + version + ", and this release reads up to version " + VERSION_WITH_PARTS);
         }
         try {
-            return reader.apply(in);
+            List<RemoteObject> older = new ArrayList<>();
+            for (int left = version == VERSION_WITH_PARTS ? in.readInt() : 0; left > 0; left--) {
+                older.addAll(readPart(key, ListPart.read(in)));
+            }
+            return reader.apply(in, older);
         } catch (RuntimeException e) {
             throw new CorruptObjectException(key, "is malformed: " + e.getMessage());
+        }
+    }
+
+    private List<RemoteObject> readPart(String revisionKey, ListPart part)
+            throws ObjectStoreException, CorruptObjectException {
+        String key = ListPart.folder(folderOf(revisionKey)) + part.name();
+        try {
+            return read(new Listed(key, part.size()), part::objects);
+        } catch (ObjectStoreException e) {
+            if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
+                throw e;
+            }
+            // A save deletes a revision before its parts, so this fails unless the store has lost the part.
+            store.get(revisionKey, 0, 1);
+            throw new CorruptObjectException(key, "is missing");
         }
     }
 

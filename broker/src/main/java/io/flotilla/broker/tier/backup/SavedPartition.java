@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier.backup;
 
+import java.util.stream.Stream;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestCodec;
@@ -35,6 +36,15 @@ public record SavedPartition(long logStartOffset, Manifest manifest) {
                 : Math.max(logStartOffset, objects.get(0).baseOffset());
         List<EpochStart> epochs = objects.isEmpty() ? List.of() : manifest.epochs();
         return new SavedPartition(start, new Manifest(end, manifest.term() + 1, objects, epochs, end, end));
+    }
+
+    /** Returns the same state with another list of objects. */
+    public SavedPartition withObjects(List<RemoteObject> objects) {
+        return new SavedPartition(logStartOffset, manifest.withObjects(objects));
+    }
+
+    SavedPartition after(List<RemoteObject> older) {
+        return withObjects(Stream.concat(older.stream(), manifest.objects().stream()).toList());
     }
 
     public void write(ByteBuf out) {

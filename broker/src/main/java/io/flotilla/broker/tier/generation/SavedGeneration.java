@@ -1,5 +1,8 @@
 package io.flotilla.broker.tier.generation;
 
+import java.util.stream.Stream;
+import java.util.List;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.Generation;
 import io.netty.buffer.ByteBuf;
 import java.util.HashSet;
@@ -37,7 +40,16 @@ public record SavedGeneration(int term, long savedMs, Generation generation, boo
         return new SavedGeneration(term, savedMs, changed, joined, tieredNonces);
     }
 
-    void write(ByteBuf out) {
+    /** Returns the same save with another list of objects. */
+    public SavedGeneration withObjects(List<RemoteObject> objects) {
+        return with(generation.withObjects(objects));
+    }
+
+    SavedGeneration after(List<RemoteObject> older) {
+        return withObjects(Stream.concat(older.stream(), generation.objects().stream()).toList());
+    }
+
+    public void write(ByteBuf out) {
         generation.write(out.writeInt(term).writeLong(savedMs));
         if (joined) {
             out.writeInt(tieredNonces.size());

@@ -1,5 +1,6 @@
 package io.flotilla.log.remote.format;
 
+import java.util.Set;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.remote.EpochStart;
@@ -69,6 +70,16 @@ public record ObjectIndex(
     /** The aborted transactions that start below {@code toOffset} and whose marker is at or above {@code fromOffset}. */
     public List<AbortedTransaction> abortedBetween(long fromOffset, long toOffset) {
         return overlapping(aborted, fromOffset, toOffset);
+    }
+
+    /**
+     * Whether this object and the next agree on the aborted transactions that span both. If not, a restore or a forced recovery has lost
+     * an abort marker between them. The producer id may commit later, so neither a fetch nor a merge may join the two.
+     */
+    public boolean isContinuedBy(ObjectIndex next) {
+        long border = endOffset();
+        return next.baseOffset() == border
+                && Set.copyOf(abortedBetween(border, border)).equals(Set.copyOf(next.abortedBetween(border, border)));
     }
 
     static List<AbortedTransaction> overlapping(List<AbortedTransaction> all, long fromOffset, long toOffset) {

@@ -1,5 +1,6 @@
 package io.flotilla.log.remote.format;
 
+import org.jspecify.annotations.Nullable;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
@@ -57,7 +58,14 @@ public final class ObjectReader {
     private ObjectIndex index(Origin origin, ObjectName name, long size, int indexBytes)
             throws ObjectStoreException, CorruptObjectException {
         String key = keys.apply(origin, name);
-        ObjectIndex index = ObjectIndex.decode(key, get(key, size - indexBytes, indexBytes));
+        return decodeIndex(origin, name, size, get(key, size - indexBytes, indexBytes));
+    }
+
+    private ObjectIndex decodeIndex(Origin origin, ObjectName name, long size, ByteBuffer bytes)
+            throws CorruptObjectException {
+        String key = keys.apply(origin, name);
+        int indexBytes = bytes.remaining();
+        ObjectIndex index = ObjectIndex.decode(key, bytes);
         if (!index.topicId().equals(origin.topicId())
                 || index.partition() != origin.partition()
                 || index.baseOffset() != name.baseOffset()
@@ -75,6 +83,36 @@ public final class ObjectReader {
         long start = blocks.get(0).position();
         ByteBuffer bytes =
                 get(key, start, Math.toIntExact(blocks.get(blocks.size() - 1).endPosition() - start));
+        return checked(key, blocks, bytes);
+    }
+
+    /** All of an object, checked. */
+    public record Whole(ObjectIndex index, ByteBuffer batches) {}
+
+    /** Reads a small object in one request. Returns null if it is missing or corrupt. */
+    public @Nullable Whole whole(Origin origin, ObjectName name, long size) throws ObjectStoreException {
+        String key = keys.apply(origin, name);
+        try {
+            ByteBuffer bytes = get(key, 0, Math.toIntExact(size));
+            int indexBytes = ObjectIndex.lengthFrom(key, bytes);
+            if (indexBytes < 0 || indexBytes > size) {
+                return null;
+            }
+            int dataBytes = bytes.remaining() - indexBytes;
+            ObjectIndex index = decodeIndex(origin, name, size, bytes.slice(dataBytes, indexBytes));
+            return new Whole(index, checked(key, index.blocks(), bytes.slice(0, dataBytes)));
+        } catch (CorruptObjectException e) {
+            return null;
+        } catch (ObjectStoreException e) {
+            if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private static ByteBuffer checked(String key, List<Block> blocks, ByteBuffer bytes) throws CorruptObjectException {
+        long start = blocks.get(0).position();
         for (Block block : blocks) {
             if (Checksum.of(bytes.slice((int) (block.position() - start), block.length())) != block.crc()) {
                 throw new CorruptObjectException(

@@ -87,7 +87,12 @@ public final class ObjectWriter {
 
     private ObjectWriter(Plan plan) {
         this.plan = plan;
-        this.blockBytes = Math.min(MAX_BLOCK_BYTES, plan.maxBytes() / MIN_BLOCKS);
+        this.blockBytes = blockBytes(plan.maxBytes());
+    }
+
+    /** A block ends with the batch that reaches this size. */
+    static long blockBytes(long maxObjectBytes) {
+        return Math.min(MAX_BLOCK_BYTES, maxObjectBytes / MIN_BLOCKS);
     }
 
     /**

@@ -1,0 +1,146 @@
+package io.flotilla.broker.tier;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.Origin;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import io.flotilla.wire.format.FormatGate;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.format.ObjectReader;
+import io.flotilla.log.remote.format.ObjectMerger;
+import io.flotilla.broker.tier.backup.Folders;
+/**
+ * Recovers missing tiered objects that another history has merged and then deleted. That happens to a cluster that was restored from older
+ * volumes, and to one that reads the objects of a cluster that still runs. The leader copies their batches out of the merged object.
+ */
+final class MergeRecovery implements Job {
+    private static final Logger LOG = LoggerFactory.getLogger(MergeRecovery.class);
+
+    /** A listed object that holds all offsets of a missing one, and more. */
+    private record Cover(Origin origin, ObjectName name, long size) {}
+
+    private final Leadership leader;
+    private final TieredRepair repair;
+    private final MergedTiers tiers;
+    private final TierServices services;
+    private final RandomGenerator nonces;
+
+    /** What the last search found, and has yet to be read. */
+    private final Deque<Cover> covers = new ArrayDeque<>();
+
+    /** {@link TieredRepair#lossCount} at the last search. */
+    private long searchedLosses;
+
+    MergeRecovery(Leadership leader, TieredRepair repair, MergedTiers tiers, TierServices services) {
+        this.leader = leader;
+        this.repair = repair;
+        this.tiers = tiers;
+        this.services = services;
+        this.nonces = services.environment().random().newGenerator();
+    }
+
+    @Override
+    public String action() {
+        return "recover merged objects";
+    }
+
+    @Override
+    public boolean isDue() {
+        return (!covers.isEmpty() || searchedLosses != repair.lossCount()) && services.allows(FormatGate.MERGED_OBJECTS);
+    }
+
+    @Override
+    public CompletableFuture<?> run() {
+        return covers.isEmpty() ? search() : recover(covers.element());
+    }
+
+    private CompletableFuture<?> search() {
+        long losses = repair.lossCount();
+        List<RemoteObject> gone = repair.goneBetween(0, Long.MAX_VALUE);
+        return services.store().run(leader.replica().loop(), store -> findCovers(store, gone)).thenAccept(found -> {
+            covers.addAll(found);
+            searchedLosses = losses;
+        });
+    }
+
+    /** Blocks. */
+    private static List<Cover> findCovers(ObjectStore store, List<RemoteObject> gone) throws ObjectStoreException {
+        List<Cover> found = new ArrayList<>();
+        for (Origin origin : gone.stream().map(RemoteObject::origin).distinct().toList()) {
+            for (ObjectStore.Listed listed : new Folders(store).listAll(origin.prefix())) {
+                ObjectName.parse(listed.key().substring(origin.prefix().length()))
+                        .filter(name -> listed.size() <= Merges.MAX_BYTES && coversAny(name, gone))
+                        .ifPresent(name -> found.add(new Cover(origin, name, listed.size())));
+            }
+        }
+        return found;
+    }
+
+    private static boolean coversAny(ObjectName name, List<RemoteObject> gone) {
+        return RemoteObject.endingAfter(gone, name.baseOffset()).stream()
+                .limit(1)
+                .anyMatch(object -> name.covers(object.name()) && !name.equals(object.name()));
+    }
+
+    /** Replaces the first run of missing objects within a cover. The cover stays in the queue until it yields nothing. */
+    private CompletableFuture<?> recover(Cover cover) {
+        List<RemoteObject> run = new ArrayList<>();
+        for (RemoteObject object : repair.goneBetween(cover.name().baseOffset(), cover.name().endOffset())) {
+            boolean continues = run.isEmpty() || run.get(run.size() - 1).endOffset() == object.baseOffset();
+            if (continues && object.origin().equals(cover.origin()) && cover.name().covers(object.name())) {
+                run.add(object);
+            }
+        }
+        long nonce = nonces.nextLong();
+        CompletableFuture<Optional<RemoteObject>> stored = run.isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : services.store().run(leader.replica().loop(), store -> put(store, cover, run, nonce));
+        return stored.thenCompose(object -> {
+            if (object.isEmpty()) {
+                covers.remove();
+                return CompletableFuture.completedFuture(null);
+            }
+            return tiers.replace(object.get()).thenRun(() -> {
+                repair.checked(run, List.of());
+                LOG.info("{}: recovered {} missing objects from {}", leader.replica().name(), run.size(), cover.name());
+            });
+        });
+    }
+
+    /** Another history can have other records at the same offsets, so the batches must match the run in size and time. Blocks. */
+    private Optional<RemoteObject> put(ObjectStore store, Cover cover, List<RemoteObject> run, long nonce)
+            throws ObjectStoreException {
+        leader.requireCurrent();
+        ObjectReader.Whole source = new ObjectReader(store).whole(cover.origin(), cover.name(), cover.size());
+        if (source == null) {
+            return Optional.empty();
+        }
+        ObjectMerger merger = new ObjectMerger(run.get(0).baseOffset(), (int) cover.size(), services.settings().objectBytes());
+        long endOffset = run.get(run.size() - 1).endOffset();
+        merger.add(source, endOffset);
+        long dataBytes = run.stream().mapToLong(object -> object.size() - object.indexBytes()).sum();
+        if (merger.endOffset() != endOffset || merger.dataBytes() != dataBytes) {
+            return Optional.empty();
+        }
+        ObjectMerger.Merged merged = merger.finish(leader.origin(), leader.term(), nonce, max(run, RemoteObject::uploadedMs));
+        if (merged.object().maxTimestamp() != max(run, RemoteObject::maxTimestamp)) {
+            return Optional.empty();
+        }
+        store.put(merged.object().key(), merged.content());
+        return Optional.of(merged.object());
+    }
+
+    private static long max(List<RemoteObject> run, ToLongFunction<RemoteObject> field) {
+        return run.stream().mapToLong(field).max().orElseThrow();
+    }
+}

@@ -1,0 +1,31 @@
+package io.flotilla.broker.tier;
+
+import java.util.List;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.Origin;
+import java.util.concurrent.CompletableFuture;
+import io.flotilla.log.remote.ManifestChange;
+/** What a merge sees of a partition's tiered objects. */
+record MergedTiers(Leadership leader, TieredRepair repair, ReplacedObjects replaced) implements Merges.Subject {
+    /** A topic whose uploads are off promises to write no records to the store. */
+    @Override
+    public boolean mayMerge() {
+        return leader.replica().config().tiering().uploads() && !repair.isDue();
+    }
+
+    @Override
+    public List<RemoteObject> objectsFrom(long offset) {
+        return repair.objectsFrom(offset);
+    }
+
+    @Override
+    public String prefix(Origin origin) {
+        return origin.prefix();
+    }
+
+    @Override
+    public CompletableFuture<Void> replace(RemoteObject merged) {
+        replaced.add(merged.name());
+        return leader.commit(new ManifestChange.Merged(merged));
+    }
+}

@@ -1,0 +1,189 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.HashMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.broker.tier.generation.RestorePoint;
+import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.sim.workloads.TierWorkload;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.UpdateFeaturesRequest;
+import io.flotilla.wire.message.UpdateFeaturesResponse;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.wire.record.RecordBatchBuilder;
+import io.flotilla.sim.world.HeapAllocator;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import io.flotilla.wire.record.Records;
+/** Merges of small objects in a cluster, for tiered topics and for backups. */
+@Tag("ci")
+class MergeTest {
+    private static final String TIERED = "remote.storage.enable";
+    private static final String COPIED = "backup.enable";
+    private static final int SWEEP_MS = 10_000;
+
+    private final List<String> written = new ArrayList<>();
+    private CalmCluster cluster;
+    private SimObjectStore store;
+    private Origin origin;
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void anUploadCostsAsMuchAtTenTimesTheAge(String setting) {
+        begin(setting, 8);
+        long[] listBytes = {0};
+        store.afterPut(key -> listBytes[0] += key.endsWith(".records") ? 0 : store.objects().get(key).length);
+        write(30);
+        listBytes[0] = 0;
+        write(30);
+        long young = listBytes[0];
+        write(390);
+        listBytes[0] = 0;
+        write(30);
+
+        assertThat(listBytes[0]).isLessThan(2 * young);
+        assertThat(read(saved())).isEqualTo(written);
+        cluster.run(3 * SWEEP_MS);
+        assertThat(store.objects().keySet())
+                .filteredOn(key -> key.endsWith(".records"))
+                .hasSameSizeAs(saved().objects())
+                .hasSizeLessThan(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void aRestoreUnderWayKeepsItsObjectsForASweepIntervalAlsoAfterARestart(String setting) {
+        begin(setting, 8);
+        write(4);
+        RestorePoint underWay = saved();
+        List<String> expected = List.copyOf(written);
+        write(1);
+        cluster.run(500);
+        assertThat(saved().objects()).hasSize(2);
+
+        cluster.run(SWEEP_MS - 2_000);
+        assertThat(read(underWay)).isEqualTo(expected);
+        cluster.broker(1).kill();
+        cluster.broker(1).start();
+        cluster.run(SWEEP_MS);
+        assertThat(read(underWay)).isEqualTo(expected);
+        cluster.run(3 * SWEEP_MS);
+        assertThat(store.objects()).doesNotContainKey(underWay.key(underWay.objects().get(1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void oldObjectsAreMergedOnceTheClusterIsUpgraded(String setting) {
+        begin(setting, 7);
+        write(40);
+        assertThat(saved().objects()).hasSize(40);
+        assertThat(store.objects().keySet()).noneMatch(key -> key.contains(".parts/"));
+
+        upgrade(8);
+        cluster.run(2_000);
+        assertThat(saved().objects()).hasSize(2);
+        assertThat(read(saved())).isEqualTo(written);
+    }
+
+    @Test
+    void aCorruptObjectStaysAndItsNeighborsAreMerged() {
+        begin(TIERED, 7);
+        write(8);
+        RemoteObject corrupt = saved().objects().get(4);
+        store.objects().get(corrupt.key())[20] ^= 1;
+
+        upgrade(8);
+        cluster.run(3_000);
+        assertThat(saved().objects()).contains(corrupt).hasSize(6);
+    }
+
+    @Test
+    void aLostMergedObjectIsRebuiltFromTheDisk() {
+        begin(TIERED, 8);
+        write(5);
+        cluster.run(3 * SWEEP_MS);
+        String key = saved().objects().get(1).key();
+        byte[] merged = store.objects().get(key);
+
+        store.expire(key::equals);
+        cluster.run(2 * SWEEP_MS);
+        assertThat(store.objects().get(key)).isEqualTo(merged);
+    }
+
+    private void begin(String setting, int formatVersion) {
+        Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
+        properties.put("remote.storage.upload.interval.ms", "50");
+        properties.put("remote.storage.backup.interval.ms", "50");
+        properties.put("remote.storage.sweep.interval.ms", String.valueOf(SWEEP_MS));
+        properties.put("remote.storage.object.bytes", "1000000");
+        properties.put("remote.storage.merge.objects", "4");
+        properties.put("feature.auto.upgrade.enable", "false");
+        cluster = new CalmCluster(properties);
+        store = cluster.addObjectStore();
+        cluster.start(3);
+        upgrade(formatVersion);
+        cluster.createTopic("t", 1);
+        assertThat(cluster.ask(
+                        TierWorkload.setting("t", Map.of(setting, "true")),
+                        IncrementalAlterConfigsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
+                .isEqualTo(ErrorCode.NONE);
+        origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);
+        cluster.run(1_000);
+    }
+
+    private void upgrade(int formatVersion) {
+        var update = UpdateFeaturesRequest.Update.builder()
+                .feature("flotilla.version")
+                .maxVersionLevel((short) formatVersion)
+                .build();
+        var request = UpdateFeaturesRequest.builder().featureUpdates(List.of(update)).build();
+        assertThat(cluster.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode))
+                .isEqualTo(ErrorCode.NONE);
+    }
+
+    private Replica leader() {
+        return cluster.broker(1).broker().replicas().all().stream()
+                .filter(replica -> replica.name().equals("t-0"))
+                .findAny()
+                .orElseThrow();
+    }
+
+    /** Writes records, each into an object of its own. */
+    private void write(int records) {
+        for (int i = 0; i < records; i++) {
+            String key = "%04d".formatted(written.size());
+            written.add(key);
+            try (RecordBatchBuilder builder = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
+                builder.append(cluster.broker(1).process().millis(), Unpooled.copiedBuffer(key, StandardCharsets.UTF_8), null, List.of());
+                cluster.await(CompletableFuture.completedFuture(builder.build()).thenComposeAsync(leader()::append, leader().loop()));
+            }
+            cluster.runUntil(() -> saved().endOffset() == written.size());
+        }
+    }
+
+    private RestorePoint saved() {
+        return store.inspect(objects -> new RestorePoints(objects).saved(origin));
+    }
+
+    /** The keys of the records of a restore, which must be whole. */
+    private List<String> read(RestorePoint point) {
+        List<String> keys = new ArrayList<>();
+        List<String> problems = store.inspect(objects -> new RestorePoints(objects)
+                .read(point, batch -> Records.list(batch, 1 << 20).forEach(record -> keys.add(record.keyText()))));
+        assertThat(problems).isEmpty();
+        return keys;
+    }
+}
