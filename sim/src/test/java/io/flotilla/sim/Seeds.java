@@ -58,8 +58,8 @@ final class Seeds implements BeforeAllCallback {
         double minutes = (System.nanoTime() - start) / 6e10;
         double hours = results.stream().mapToLong(SimResult::virtualNanos).sum() / 3.6e12;
         System.out.printf(
-                "%d seeds: %.2f simulated hours in %.1f s, %.2f simulated hours per minute%n",
-                results.size(), hours, minutes * 60, hours / minutes);
+                "%d seeds: %.2f simulated hours in %.1f s, %.2f simulated hours per minute, %d merges of objects%n",
+                results.size(), hours, minutes * 60, hours / minutes, results.stream().mapToLong(SimResult::merges).sum());
         assertThat(results.stream().filter(result -> !result.passed()).map(Seeds::report))
                 .isEmpty();
     }

@@ -101,19 +101,22 @@ class SupersededHistoryTest {
     void aRestoredClusterRecoversTheObjectsThatItsFutureHasMerged() {
         properties.put("remote.storage.object.bytes", "65536");
         begin(TIERED);
+        configure(TierWorkload.TIERED);
         write("a");
         write("b");
+        write("c");
+        cluster.runUntil(() -> leader().log().localStartOffset() >= 2);
         List<MemoryFileSystem> snapshot = snapshots();
         String replaced = leader().log().manifest().objects().get(1).key();
-        for (int i = 0; i < 14; i++) {
+        for (int i = 0; i < 13; i++) {
             write("lost");
         }
         cluster.run(5_000);
         assertThat(store.objects()).doesNotContainKey(replaced);
 
         restore(snapshot);
-        write("c");
-        assertThat(saved(Superseded.NONE)).containsExactly("old", "a", "b", "c");
+        write("d");
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "a", "b", "c", "d");
     }
 
     @Test

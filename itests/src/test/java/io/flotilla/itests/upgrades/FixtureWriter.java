@@ -57,6 +57,7 @@ final class FixtureWriter {
             properties.putAll(MirrorFixture.properties(source));
             properties.putAll(schemas.properties());
             properties.putAll(SettingsFixture.properties());
+            properties.putAll(MergeFixture.PROPERTIES);
             writeFirstHalf(source);
             snapshotMetadata();
             writeSecondHalf(source);
@@ -75,6 +76,7 @@ final class FixtureWriter {
         new SettingsFixture(clients).write();
         fixture.writeFirstHalf();
         new FeatureFixture(clients).write();
+        new MergeFixture(clients).write();
         new UndoFixture(new Cli(clients)).write();
         mirrors.writeFirstHalf(source);
         new SubscriptionFixture(clients).write();

@@ -1,5 +1,8 @@
 package io.flotilla.sim.world;
 
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Arrays;
 import io.flotilla.broker.tier.StoreCalls;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -33,7 +36,7 @@ public final class SimObjectStore implements ObjectStore {
     private final SimWorld world;
     private final RandomGenerator random;
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
-    private final Set<String> everWritten = new HashSet<>();
+    private final Map<String, Integer> everWritten = new HashMap<>();
     private final Set<String> expired = new HashSet<>();
     private Consumer<String> beforeDelete = key -> {};
     private Consumer<String> afterPut = key -> {};
@@ -57,7 +60,7 @@ public final class SimObjectStore implements ObjectStore {
     public void expire(Predicate<String> keys) {
         objects.keySet().stream().filter(keys).forEach(expired::add);
         objects.keySet().removeIf(keys);
-        everWritten.removeIf(keys);
+        everWritten.keySet().removeIf(keys);
     }
 
     public boolean hasExpired(String key) {
@@ -133,7 +136,10 @@ public final class SimObjectStore implements ObjectStore {
             throw new ObjectStoreException(Kind.UNAVAILABLE, "cannot read the content of " + key, e);
         }
         change(() -> {
-            if (!everWritten.add(key) && key.endsWith(".records")) {
+            // A restored cluster rebuilds the objects that a merge has deleted, with the same bytes.
+            int hash = Arrays.hashCode(bytes);
+            Integer earlier = everWritten.put(key, hash);
+            if (earlier != null && (earlier != hash || objects.containsKey(key)) && key.endsWith(".records")) {
                 world.fail("object " + key + " is written twice", null);
             }
             objects.put(key, bytes);

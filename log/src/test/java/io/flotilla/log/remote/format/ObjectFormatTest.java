@@ -107,6 +107,19 @@ class ObjectFormatTest {
     }
 
     @Test
+    void aMergeHasTheBytesOfOneUploadOfTheSameOffsets() throws IOException {
+        ObjectMerger merger = new ObjectMerger(2, 0, 16L * batchBytes);
+        for (RemoteObject part : List.of(upload(2, 4, 16), upload(4, 10, 16), upload(10, 12, 16))) {
+            merger.add(reader.whole(ORIGIN, part.name(), part.size()), part.endOffset());
+        }
+        ObjectMerger.Merged merged = merger.finish(ORIGIN, 2, 0, 0);
+
+        PreparedObject expected = prepare(2, 12, 16);
+        assertThat(merged.object()).isEqualTo(expected.object());
+        assertThat(merged.content().open()).hasSameContentAs(expected.open());
+    }
+
+    @Test
     void endsAtItsSize() throws IOException {
         assertThat(prepare(0, 12, 3).object().endOffset()).isEqualTo(6);
         assertThat(prepare(6, 12, 1).object().endOffset()).isEqualTo(8);
