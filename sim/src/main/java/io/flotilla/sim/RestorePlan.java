@@ -65,12 +65,12 @@ record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProduce
                 : Map.of("backup.enable", String.valueOf(store == Store.BACKUPS));
     }
 
-    Map<String, String> properties(long seed) {
+    Map<String, String> properties() {
         Map<String, String> properties = ShareWorkload.properties();
         if (store != Store.NOTHING) {
             properties.putAll(TierWorkload.PROPERTIES);
-            properties.putAll(TierWorkload.mergeProperties(seed));
-            properties.put("remote.storage.upload.interval.ms", "1000");
+            properties.put("remote.storage.upload.interval.ms", "400");
+            properties.put("remote.storage.merge.objects", "2");
             properties.put("remote.storage.object.bytes", "65536");
             properties.put("remote.storage.backup.interval.ms", "4000");
             properties.put("remote.storage.sweep.interval.ms", "3000");

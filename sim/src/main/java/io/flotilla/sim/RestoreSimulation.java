@@ -70,7 +70,7 @@ final class RestoreSimulation {
                 new Oracle(world),
                 variant,
                 plan.store() != RestorePlan.Store.NOTHING,
-                plan.properties(options.seed()));
+                plan.properties());
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
         this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());

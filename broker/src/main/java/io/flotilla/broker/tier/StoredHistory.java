@@ -117,12 +117,10 @@ record StoredHistory(
     }
 
     /** A later manifest of the same records has merged objects, which may be the only ones left that hold them. */
-    private boolean hasForeignMerges(Manifest own) {
+    private Stream<RemoteObject> foreignMerges(Manifest own) {
         return tiered.manifest().index() > own.index()
-                && tiered.manifest().objects().stream()
-                        .anyMatch(theirs -> own.find(theirs.baseOffset())
-                                .filter(ours -> ours.endOffset() < theirs.endOffset())
-                                .isPresent());
+                ? tiered.manifest().objects().stream().filter(theirs -> isMergeIn(own, theirs.name()))
+                : Stream.empty();
     }
 
     /** A manifest also loses objects when tiering is switched off, but then it is the later one, and so are their replacements. */
@@ -170,6 +168,7 @@ record StoredHistory(
         Set<String> others = new LinkedHashSet<>();
         tiered.manifest().from(tiered.logStartOffset()).forEach(object -> others.add(object.key()));
         newestObjects.keySet().forEach(name -> others.add(origin.prefix() + name));
+        others.addAll(unsavedMerges(store));
         point.objects().forEach(object -> others.remove(point.key(object)));
         return new SupersededHistory(point, List.copyOf(others));
     }
@@ -177,6 +176,20 @@ record StoredHistory(
     /** Its tiered part. */
     SavedPartition wholeTiered(ObjectStore store) throws ObjectStoreException {
         return new SavedPartition(tiered.logStartOffset(), extendManifest(store));
+    }
+
+    /** The keys of the objects that may have replaced some of the saved manifest's since its last save. */
+    private List<String> unsavedMerges(ObjectStore store) throws ObjectStoreException {
+        return new Folders(store).listAll(origin.prefix()).stream()
+                .map(Listed::key)
+                .filter(key -> ObjectName.parse(key.substring(origin.prefix().length()))
+                        .filter(name -> isMergeIn(tiered.manifest(), name))
+                        .isPresent())
+                .toList();
+    }
+
+    private static boolean isMergeIn(Manifest manifest, ObjectName name) {
+        return manifest.find(name.baseOffset()).filter(first -> first.endOffset() < name.endOffset()).isPresent();
     }
 
     /** Even an upload that never committed holds only committed records, so any objects without a gap will do. */

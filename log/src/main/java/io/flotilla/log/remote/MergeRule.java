@@ -71,12 +71,17 @@ public record MergeRule(int minObjects, long maxBytes, long maxSpanMs) {
             for (int start = 0; start + minObjects <= group.size(); start++) {
                 List<RemoteObject> run = firstOf(group.subList(start, group.size()));
                 LongSummaryStatistics sizes = run.stream().mapToLong(RemoteObject::size).summaryStatistics();
-                if (sizes.getSum() >= Math.min(GROWTH, minObjects) * sizes.getMax()) {
+                if (sizes.getSum() >= growth() * sizes.getMax()) {
                     return run;
                 }
             }
         }
         return canGrow || group.size() == 1 ? List.of() : firstOf(group);
+    }
+
+    /** A run must have this many times the size of its largest object. A short run cannot reach the usual factor. */
+    private double growth() {
+        return Math.min(GROWTH, (minObjects + 1) / 2.0);
     }
 
     private static List<RemoteObject> firstOf(List<RemoteObject> objects) {
