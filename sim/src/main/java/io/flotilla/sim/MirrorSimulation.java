@@ -94,7 +94,9 @@ final class MirrorSimulation {
                 simulation.primary.history().entries().stream()
                         .filter(entry ->
                                 entry.event() instanceof Event.TransactionCommitAnswered end && end.committed())
-.count(),0,world.trace().notes());
+                        .count(),
+                0,
+                world.trace().notes());
     }
 
     private void play() {

@@ -87,6 +87,7 @@ final class RebuildSimulation {
                 world.now(),
                 run.acknowledged,
                 0,
+                0,
                 world.trace().notes());
     }
 

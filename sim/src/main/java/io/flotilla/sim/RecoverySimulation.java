@@ -98,7 +98,9 @@ final class RecoverySimulation {
                 world.happened(),
                 world.now(),
                 run.oracle.acknowledgements(),
-0,0,world.trace().notes());
+                0,
+                0,
+                world.trace().notes());
     }
 
     private void play() {

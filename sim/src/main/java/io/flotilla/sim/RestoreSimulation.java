@@ -97,7 +97,9 @@ final class RestoreSimulation {
                 world.happened(),
                 world.now(),
                 run.ledger.acknowledged().size(),
-0,run.cluster.merges(),world.trace().notes());
+                0,
+                run.cluster.merges(),
+                world.trace().notes());
     }
 
     /** The world checks a goal only every few dozen events, which in a quiet cluster would be seconds apart. */

@@ -193,7 +193,8 @@ final class Simulation {
                 simulation.world.now(),
                 simulation.count(event -> event instanceof Event.SendAcknowledged),
                 simulation.count(event -> event instanceof Event.TransactionCommitAnswered end && end.committed()),
-simulation.cluster.merges(),simulation.trace.notes());
+                simulation.cluster.merges(),
+                simulation.trace.notes());
     }
 
     /** Returns the first thing found wrong, or null. A readable trace gets the brokers' logs, and after a failure their state. */

@@ -2,31 +2,32 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.HashMap;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.flotilla.log.remote.Origin;
-import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.sim.workloads.TierWorkload;
-import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
-import io.flotilla.broker.replica.Replica;
 import io.flotilla.wire.record.RecordBatchBuilder;
-import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.wire.record.Records;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import io.flotilla.wire.record.Records;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Merges of small objects in a cluster, for tiered topics and for backups. */
 @Tag("ci")
 class MergeTest {
@@ -44,7 +45,8 @@ class MergeTest {
     void anUploadCostsAsMuchAtTenTimesTheAge(String setting) {
         begin(setting, 8);
         long[] listBytes = {0};
-        store.afterPut(key -> listBytes[0] += key.endsWith(".records") ? 0 : store.objects().get(key).length);
+        store.afterPut(key ->
+                listBytes[0] += key.endsWith(".records") ? 0 : store.objects().get(key).length);
         write(30);
         listBytes[0] = 0;
         write(30);
@@ -80,7 +82,8 @@ class MergeTest {
         cluster.run(SWEEP_MS);
         assertThat(read(underWay)).isEqualTo(expected);
         cluster.run(3 * SWEEP_MS);
-        assertThat(store.objects()).doesNotContainKey(underWay.key(underWay.objects().get(1)));
+        assertThat(store.objects())
+                .doesNotContainKey(underWay.key(underWay.objects().get(1)));
     }
 
     @ParameterizedTest
@@ -149,7 +152,8 @@ class MergeTest {
                 .feature("flotilla.version")
                 .maxVersionLevel((short) formatVersion)
                 .build();
-        var request = UpdateFeaturesRequest.builder().featureUpdates(List.of(update)).build();
+        var request =
+                UpdateFeaturesRequest.builder().featureUpdates(List.of(update)).build();
         assertThat(cluster.ask(request, UpdateFeaturesResponse.class, UpdateFeaturesResponse::errorCode))
                 .isEqualTo(ErrorCode.NONE);
     }
@@ -167,8 +171,13 @@ class MergeTest {
             String key = "%04d".formatted(written.size());
             written.add(key);
             try (RecordBatchBuilder builder = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
-                builder.append(cluster.broker(1).process().millis(), Unpooled.copiedBuffer(key, StandardCharsets.UTF_8), null, List.of());
-                cluster.await(CompletableFuture.completedFuture(builder.build()).thenComposeAsync(leader()::append, leader().loop()));
+                builder.append(
+                        cluster.broker(1).process().millis(),
+                        Unpooled.copiedBuffer(key, StandardCharsets.UTF_8),
+                        null,
+                        List.of());
+                cluster.await(CompletableFuture.completedFuture(builder.build())
+                        .thenComposeAsync(leader()::append, leader().loop()));
             }
             cluster.runUntil(() -> saved().endOffset() == written.size());
         }

@@ -59,7 +59,11 @@ final class Seeds implements BeforeAllCallback {
         double hours = results.stream().mapToLong(SimResult::virtualNanos).sum() / 3.6e12;
         System.out.printf(
                 "%d seeds: %.2f simulated hours in %.1f s, %.2f simulated hours per minute, %d merges of objects%n",
-                results.size(), hours, minutes * 60, hours / minutes, results.stream().mapToLong(SimResult::merges).sum());
+                results.size(),
+                hours,
+                minutes * 60,
+                hours / minutes,
+                results.stream().mapToLong(SimResult::merges).sum());
         assertThat(results.stream().filter(result -> !result.passed()).map(Seeds::report))
                 .isEmpty();
     }

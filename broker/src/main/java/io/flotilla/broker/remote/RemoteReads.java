@@ -97,7 +97,10 @@ public final class RemoteReads {
                 return new ReadResult.StoreUnavailable();
             }
             ObjectIndex index = indexes.getIfPresent(object);
-            if (previous != null && index != null && previous.endOffset() == object.baseOffset() && !previous.isContinuedBy(index)) {
+            if (previous != null
+                    && index != null
+                    && previous.endOffset() == object.baseOffset()
+                    && !previous.isContinuedBy(index)) {
                 break;
             }
             previous = index;

@@ -117,7 +117,8 @@ final class CopySweep implements Job {
     private boolean mayDelete(String key, int supersededTerm) {
         return ObjectName.parse(key.substring(key.lastIndexOf('/') + 1))
                 .filter(name -> name.term() > supersededTerm && name.term() <= leader.term())
-.filter(name -> !copy.replaced().spares(name, copy.saved().generation().objects()))
+                .filter(name ->
+                        !copy.replaced().spares(name, copy.saved().generation().objects()))
                 .isPresent();
     }
 }

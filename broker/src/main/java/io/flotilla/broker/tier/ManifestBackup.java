@@ -1,11 +1,11 @@
 package io.flotilla.broker.tier;
 
-import io.flotilla.broker.tier.backup.ListWriter;
-import io.flotilla.log.remote.ObjectStore;
-import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.ListWriter;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.ObjectStoreException;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -48,7 +48,8 @@ final class ManifestBackup implements Job {
             return false;
         }
         return leader.log().logStartOffset() != savedStart
-                || ((leader.log().manifest().endOffset() != savedEnd || replaced.awaitsSave()) && services.elapsedMs() >= dueMs);
+                || ((leader.log().manifest().endOffset() != savedEnd || replaced.awaitsSave())
+                        && services.elapsedMs() >= dueMs);
     }
 
     @Override
@@ -69,11 +70,9 @@ final class ManifestBackup implements Job {
 
     private boolean save(ObjectStore store, Revision revision, SavedPartition partition) throws ObjectStoreException {
         return writer.save(
-                store,
-                revision,
-                partition.manifest().objects(),
-                services.maxInlineObjects(),
-                (out, inline) -> partition.withObjects(inline).write(out));
+                store, revision, partition.manifest().objects(), services.maxInlineObjects(), (out, inline) -> partition
+                        .withObjects(inline)
+                        .write(out));
     }
 
     /** Where a restore from the manifest would end; -1 before this term's first save. */

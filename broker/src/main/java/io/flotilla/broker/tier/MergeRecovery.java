@@ -1,24 +1,25 @@
 package io.flotilla.broker.tier;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import java.util.Optional;
-import java.util.function.ToLongFunction;
-import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.log.remote.ObjectName;
-import io.flotilla.log.remote.Origin;
-import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
-import io.flotilla.log.remote.format.ObjectReader;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectMerger;
-import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.log.remote.format.ObjectReader;
+import io.flotilla.wire.format.FormatGate;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Recovers missing tiered objects that another history has merged and then deleted. That happens to a cluster that was restored from older
  * volumes, and to one that reads the objects of a cluster that still runs. The leader copies their batches out of the merged object.
@@ -56,7 +57,8 @@ final class MergeRecovery implements Job {
 
     @Override
     public boolean isDue() {
-        return (!covers.isEmpty() || searchedLosses != repair.lossCount()) && services.allows(FormatGate.MERGED_OBJECTS);
+        return (!covers.isEmpty() || searchedLosses != repair.lossCount())
+                && services.allows(FormatGate.MERGED_OBJECTS);
     }
 
     @Override
@@ -67,10 +69,12 @@ final class MergeRecovery implements Job {
     private CompletableFuture<?> search() {
         long losses = repair.lossCount();
         List<RemoteObject> gone = repair.goneBetween(0, Long.MAX_VALUE);
-        return services.store().run(leader.replica().loop(), store -> findCovers(store, gone)).thenAccept(found -> {
-            covers.addAll(found);
-            searchedLosses = losses;
-        });
+        return services.store()
+                .run(leader.replica().loop(), store -> findCovers(store, gone))
+                .thenAccept(found -> {
+                    covers.addAll(found);
+                    searchedLosses = losses;
+                });
     }
 
     /** Blocks. */
@@ -95,9 +99,12 @@ final class MergeRecovery implements Job {
     /** Replaces the first run of missing objects within a cover. The cover stays in the queue until it yields nothing. */
     private CompletableFuture<?> recover(Cover cover) {
         List<RemoteObject> run = new ArrayList<>();
-        for (RemoteObject object : repair.goneBetween(cover.name().baseOffset(), cover.name().endOffset())) {
+        for (RemoteObject object :
+                repair.goneBetween(cover.name().baseOffset(), cover.name().endOffset())) {
             boolean continues = run.isEmpty() || run.get(run.size() - 1).endOffset() == object.baseOffset();
-            if (continues && object.origin().equals(cover.origin()) && cover.name().covers(object.name())) {
+            if (continues
+                    && object.origin().equals(cover.origin())
+                    && cover.name().covers(object.name())) {
                 run.add(object);
             }
         }
@@ -112,7 +119,11 @@ final class MergeRecovery implements Job {
             }
             return tiers.replace(object.get()).thenRun(() -> {
                 repair.checked(run, List.of());
-                LOG.info("{}: recovered {} missing objects from {}", leader.replica().name(), run.size(), cover.name());
+                LOG.info(
+                        "{}: recovered {} missing objects from {}",
+                        leader.replica().name(),
+                        run.size(),
+                        cover.name());
             });
         });
     }
@@ -125,14 +136,18 @@ final class MergeRecovery implements Job {
         if (source == null) {
             return Optional.empty();
         }
-        ObjectMerger merger = new ObjectMerger(run.get(0).baseOffset(), (int) cover.size(), services.settings().objectBytes());
+        ObjectMerger merger = new ObjectMerger(
+                run.get(0).baseOffset(), (int) cover.size(), services.settings().objectBytes());
         long endOffset = run.get(run.size() - 1).endOffset();
         merger.add(source, endOffset);
-        long dataBytes = run.stream().mapToLong(object -> object.size() - object.indexBytes()).sum();
+        long dataBytes = run.stream()
+                .mapToLong(object -> object.size() - object.indexBytes())
+                .sum();
         if (merger.endOffset() != endOffset || merger.dataBytes() != dataBytes) {
             return Optional.empty();
         }
-        ObjectMerger.Merged merged = merger.finish(leader.origin(), leader.term(), nonce, max(run, RemoteObject::uploadedMs));
+        ObjectMerger.Merged merged =
+                merger.finish(leader.origin(), leader.term(), nonce, max(run, RemoteObject::uploadedMs));
         if (merged.object().maxTimestamp() != max(run, RemoteObject::maxTimestamp)) {
             return Optional.empty();
         }

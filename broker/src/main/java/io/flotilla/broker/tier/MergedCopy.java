@@ -1,22 +1,28 @@
 package io.flotilla.broker.tier;
 
-import java.util.List;
-import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.log.remote.Origin;
-import java.util.concurrent.CompletableFuture;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.log.remote.Generation;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
 /** What a merge sees of a partition's copy. */
 record MergedCopy(Leadership leader, PartitionCopy copy) implements Merges.Subject {
     /** A round's draft would bring the replaced objects back. */
     @Override
     public boolean mayMerge() {
-        return copy.mode() == BackupMode.COPIED && copy.saved().exists() && copy.draft == null && copy.missingKey == null;
+        return copy.mode() == BackupMode.COPIED
+                && copy.saved().exists()
+                && copy.draft == null
+                && copy.missingKey == null;
     }
 
     @Override
     public List<RemoteObject> objectsFrom(long offset) {
-        return RemoteObject.endingAfter(copy.saved().generation().objects(), Math.max(offset, leader.log().logStartOffset()));
+        return RemoteObject.endingAfter(
+                copy.saved().generation().objects(),
+                Math.max(offset, leader.log().logStartOffset()));
     }
 
     @Override
@@ -28,6 +34,8 @@ record MergedCopy(Leadership leader, PartitionCopy copy) implements Merges.Subje
     public CompletableFuture<Void> replace(RemoteObject merged) {
         Generation saved = copy.saved().generation();
         copy.replaced().add(merged.name());
-        return copy.save(saved.withObjects(merged.replaceRunIn(saved.objects())), copy.saved().savedMs());
+        return copy.save(
+                saved.withObjects(merged.replaceRunIn(saved.objects())),
+                copy.saved().savedMs());
     }
 }

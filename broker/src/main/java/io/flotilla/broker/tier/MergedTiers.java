@@ -1,10 +1,11 @@
 package io.flotilla.broker.tier;
 
-import java.util.List;
-import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.log.remote.Origin;
-import java.util.concurrent.CompletableFuture;
 import io.flotilla.log.remote.ManifestChange;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
 /** What a merge sees of a partition's tiered objects. */
 record MergedTiers(Leadership leader, TieredRepair repair, ReplacedObjects replaced) implements Merges.Subject {
     /** A topic whose uploads are off promises to write no records to the store. */

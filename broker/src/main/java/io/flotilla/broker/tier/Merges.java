@@ -1,25 +1,25 @@
 package io.flotilla.broker.tier;
 
-import java.util.List;
-import java.util.Set;
-import java.util.HashSet;
-import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.log.remote.Origin;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import io.flotilla.broker.tier.generation.Slots;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
-import io.flotilla.log.remote.MergeRule;
-import io.flotilla.wire.format.FormatGate;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.broker.tier.generation.Slots;
+import io.flotilla.log.remote.MergeRule;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
-import io.flotilla.log.remote.format.ObjectReader;
-import io.flotilla.log.remote.format.ObjectMerger;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectIndex;
-import io.flotilla.log.remote.format.CorruptObjectException;
-import io.flotilla.broker.replica.ReplicaView;
+import io.flotilla.log.remote.format.ObjectMerger;
+import io.flotilla.log.remote.format.ObjectReader;
+import io.flotilla.wire.format.FormatGate;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Replaces runs of small objects with one, in a manifest or in a copy: first the object, then the list that names it. It reads the store,
  * not the disk, and leaves the replaced objects to the sweeps; see {@link ReplacedObjects}.
@@ -102,7 +102,8 @@ final class Merges implements Job {
     private List<RemoteObject> nextRun() {
         MergeRule current = currentRule();
         List<RemoteObject> rest = subject.objectsFrom(lastFinished == null ? 0 : lastFinished.baseOffset());
-        if (lastFinished != null && (!current.equals(rule) || rest.isEmpty() || !rest.get(0).equals(lastFinished))) {
+        if (lastFinished != null
+                && (!current.equals(rule) || rest.isEmpty() || !rest.get(0).equals(lastFinished))) {
             lastFinished = null;
             lastSearched = null;
             rest = subject.objectsFrom(0);
@@ -121,7 +122,9 @@ final class Merges implements Job {
         ReplicaView replica = leader.replica();
         return new MergeRule(
                 services.settings().mergeObjects(),
-                within(replica.config().retentionBytes(), Math.min(MAX_BYTES, services.settings().objectBytes())),
+                within(
+                        replica.config().retentionBytes(),
+                        Math.min(MAX_BYTES, services.settings().objectBytes())),
                 within(replica.config().retentionMs(), MAX_SPAN_MS));
     }
 
@@ -152,7 +155,8 @@ final class Merges implements Job {
     private Outcome put(ObjectStore store, List<RemoteObject> run, long nonce) throws ObjectStoreException {
         ObjectReader reader = new ObjectReader(store, (origin, name) -> subject.prefix(origin) + name);
         int bytes = (int) run.stream().mapToLong(RemoteObject::size).sum();
-        ObjectMerger merger = new ObjectMerger(run.get(0).baseOffset(), bytes, services.settings().objectBytes());
+        ObjectMerger merger = new ObjectMerger(
+                run.get(0).baseOffset(), bytes, services.settings().objectBytes());
         ObjectIndex previous = null;
         long uploadedMs = 0;
         int count = 0;
@@ -185,6 +189,7 @@ final class Merges implements Job {
         RemoteObject merged = outcome.merged();
         return merged == null
                 ? CompletableFuture.completedFuture(null)
-                : subject.replace(merged).thenRun(() -> services.metrics().mergedObjects.add(outcome.count()));
+                : subject.replace(merged)
+                        .thenRun(() -> services.metrics().mergedObjects.add(outcome.count()));
     }
 }

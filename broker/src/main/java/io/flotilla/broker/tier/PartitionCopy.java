@@ -1,8 +1,8 @@
 package io.flotilla.broker.tier;
 
-import io.flotilla.broker.tier.backup.ListWriter;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.tier.backup.ListWriter;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.broker.tier.generation.RestorePoint;
@@ -149,7 +149,12 @@ final class PartitionCopy {
         Generation generation = next.generation();
         Revision revision = services.revision(leader.term(), ++saves);
         return call(objects -> {
-                    writer.save(objects, revision, generation.objects(), services.maxInlineObjects(), (out, inline) -> next.withObjects(inline).write(out));
+                    writer.save(
+                            objects,
+                            revision,
+                            generation.objects(),
+                            services.maxInlineObjects(),
+                            (out, inline) -> next.withObjects(inline).write(out));
                     return next;
                 })
                 .thenAccept(stored -> {

@@ -1,10 +1,11 @@
 package io.flotilla.broker.tier;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.wire.format.FormatGate;
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Keeps sweeps from the objects that merges have replaced, while a reader or a restore may still hold a list that names them. They stay for
  * one sweep interval after the save of a list without them. Used on the replica's loop.
@@ -53,7 +54,9 @@ final class ReplacedObjects {
         long nowMs = services.elapsedMs();
         return services.allows(FormatGate.MERGED_OBJECTS)
                 && isCovered(name, live)
-                && merges.stream().anyMatch(merge -> nowMs < merge.untilMs() && merge.merged().covers(name));
+                && merges.stream()
+                        .anyMatch(merge ->
+                                nowMs < merge.untilMs() && merge.merged().covers(name));
     }
 
     private static boolean isCovered(ObjectName name, List<RemoteObject> live) {

@@ -113,7 +113,8 @@ record StoredHistory(
                 .filter(name -> !own.names(name))
                 .filter(name -> leader.log().backup().isForeign(name.term(), name.endOffset(), leader.term()))
                 .map(ObjectName::term);
-        return Stream.concat(Stream.concat(saved, unsaved), foreignMerges(own).map(RemoteObject::term)).toList();
+        return Stream.concat(Stream.concat(saved, unsaved), foreignMerges(own).map(RemoteObject::term))
+                .toList();
     }
 
     /** A later manifest of the same records has merged objects, which may be the only ones left that hold them. */
@@ -180,16 +181,20 @@ record StoredHistory(
 
     /** The keys of the objects that may have replaced some of the saved manifest's since its last save. */
     private List<String> unsavedMerges(ObjectStore store) throws ObjectStoreException {
-        return new Folders(store).listAll(origin.prefix()).stream()
-                .map(Listed::key)
-                .filter(key -> ObjectName.parse(key.substring(origin.prefix().length()))
-                        .filter(name -> isMergeIn(tiered.manifest(), name))
-                        .isPresent())
-                .toList();
+        return new Folders(store)
+                .listAll(origin.prefix()).stream()
+                        .map(Listed::key)
+                        .filter(key -> ObjectName.parse(
+                                        key.substring(origin.prefix().length()))
+                                .filter(name -> isMergeIn(tiered.manifest(), name))
+                                .isPresent())
+                        .toList();
     }
 
     private static boolean isMergeIn(Manifest manifest, ObjectName name) {
-        return manifest.find(name.baseOffset()).filter(first -> first.endOffset() < name.endOffset()).isPresent();
+        return manifest.find(name.baseOffset())
+                .filter(first -> first.endOffset() < name.endOffset())
+                .isPresent();
     }
 
     /** Even an upload that never committed holds only committed records, so any objects without a gap will do. */

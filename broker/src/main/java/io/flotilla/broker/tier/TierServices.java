@@ -1,9 +1,9 @@
 package io.flotilla.broker.tier;
 
-import io.flotilla.broker.tier.backup.ListWriter;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.tier.backup.ListWriter;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.undo.Loans;
 import io.flotilla.log.remote.ObjectStore;

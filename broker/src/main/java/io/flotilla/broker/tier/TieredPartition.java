@@ -1,7 +1,7 @@
 package io.flotilla.broker.tier;
 
-import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.config.properties.Tiering;
+import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.tier.BackupAlert.Kind;
@@ -93,7 +93,12 @@ final class TieredPartition {
 
     /** @param outageMs for how long this broker has been unable to reach the store */
     TieredPartition(
-            Leadership leader, TierServices services, IntSupplier formatVersion, Slots copySlots, Slots mergeSlots, long outageMs) {
+            Leadership leader,
+            TierServices services,
+            IntSupplier formatVersion,
+            Slots copySlots,
+            Slots mergeSlots,
+            long outageMs) {
         this.leader = leader;
         this.services = services;
         this.undo = new UndoWindow(leader, services, this::sweepCopies);
@@ -126,7 +131,7 @@ final class TieredPartition {
     }
 
     private void add(Job job) {
-        turns.add(new Turn(job, services.settings())) ;
+        turns.add(new Turn(job, services.settings()));
     }
 
     /** The replica's settings may be newer than {@link #dormant}. */

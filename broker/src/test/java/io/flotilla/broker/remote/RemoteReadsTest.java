@@ -1,6 +1,5 @@
 package io.flotilla.broker.remote;
 
-import io.flotilla.log.index.AbortedTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.coordinator.TestLoop;
@@ -8,6 +7,7 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Manifest;
@@ -72,15 +72,7 @@ class RemoteReadsTest {
         FileRange range = new FileRange(Path.of("/"), base, 0, segment.readableBytes(), true);
         SmallFiles.write(disk, range.file(), segment.nioBuffer());
         ObjectWriter.Plan plan = new ObjectWriter.Plan(
-                origin,
-                TERM,
-                0,
-                0,
-                base,
-                endOffset,
-                maxBytes,
-                List.of(new EpochStart(TERM, 0)),
-                (from, to) -> aborted);
+                origin, TERM, 0, 0, base, endOffset, maxBytes, List.of(new EpochStart(TERM, 0)), (from, to) -> aborted);
         PreparedObject object = ObjectWriter.prepare(disk, List.of(range), plan).orElseThrow();
         store.put(object.object().key(), object);
         objects.add(object.object());

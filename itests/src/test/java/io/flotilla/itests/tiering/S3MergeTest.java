@@ -2,23 +2,23 @@ package io.flotilla.itests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import io.flotilla.itests.harness.ProcessCluster;
-import io.flotilla.itests.harness.SeaweedFs;
-import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.ProcessCluster;
+import io.flotilla.itests.harness.SeaweedFs;
+import io.flotilla.itests.harness.TestDirectory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /** Merges objects on a real S3 server while a consumer reads the same offsets again and again. */
 @Tag("full")
 final class S3MergeTest {
@@ -33,9 +33,11 @@ final class S3MergeTest {
             properties.put("remote.storage.upload.interval.ms", "20");
             properties.put("remote.storage.sweep.interval.ms", "1000");
             properties.put("remote.storage.merge.objects", "4");
-            try (ProcessCluster cluster = ProcessCluster.start(SeaweedFs.sites(1), directory.resolve("brokers"), properties)) {
+            try (ProcessCluster cluster =
+                    ProcessCluster.start(SeaweedFs.sites(1), directory.resolve("brokers"), properties)) {
                 Cli cli = TieredTopic.cli(cluster);
-                cli.out("topic create quiet -p 1 -c remote.storage.enable=true -c segment.ms=1 -c local.retention.bytes=1");
+                cli.out(
+                        "topic create quiet -p 1 -c remote.storage.enable=true -c segment.ms=1 -c local.retention.bytes=1");
                 writeAndRead(cluster);
                 assertThat(cli.out("topic verify-remote quiet")).contains("are intact");
             }
@@ -51,9 +53,11 @@ final class S3MergeTest {
             while (metric(cluster, "deleted_objects") < 20 || metric(cluster, "merged_objects") < 40) {
                 assertThat(written).hasSizeLessThan(MAX_RECORDS);
                 written.add("record " + written.size());
-                producer.send(new ProducerRecord<>(PARTITION.topic(), written.get(written.size() - 1))).get();
+                producer.send(new ProducerRecord<>(PARTITION.topic(), written.get(written.size() - 1)))
+                        .get();
                 consumer.seek(PARTITION, 0);
-                assertThat(Clients.values(Clients.poll(consumer, written.size()))).isEqualTo(written);
+                assertThat(Clients.values(Clients.poll(consumer, written.size())))
+                        .isEqualTo(written);
             }
         }
         assertThat(metric(cluster, "read_served_bytes")).isPositive();

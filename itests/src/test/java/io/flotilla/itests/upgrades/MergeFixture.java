@@ -1,11 +1,12 @@
 package io.flotilla.itests.upgrades;
 
+import io.flotilla.itests.harness.Cli;
+import io.flotilla.itests.harness.Clients;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import io.flotilla.itests.harness.Cli;
-import io.flotilla.itests.harness.Clients;
+
 /** What data directories and their store hold from format version 8 on: merged objects, and a manifest that is saved in parts. */
 record MergeFixture(Clients clients) {
     /** Lists go into parts at 16 objects. */
@@ -22,7 +23,8 @@ record MergeFixture(Clients clients) {
         try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
             for (int i = 0; i < RECORDS; i++) {
                 long timestamp = TimeUnit.DAYS.toMillis(2L * Math.max(i, MERGED));
-                producer.send(new ProducerRecord<>(TOPIC, 0, timestamp, null, "record " + i)).get();
+                producer.send(new ProducerRecord<>(TOPIC, 0, timestamp, null, "record " + i))
+                        .get();
                 BackupFixture.awaitSaved(cli, TOPIC);
             }
         }

@@ -90,8 +90,12 @@ public record Manifest(
             return cleared.logStartOffset() >= localStartOffset;
         } else if (change instanceof ManifestChange.Merged merged) {
             RemoteObject object = merged.object();
-            return find(object.baseOffset()).filter(first -> first.baseOffset() == object.baseOffset()).isPresent()
-                    && find(object.endOffset() - 1).filter(last -> last.endOffset() == object.endOffset()).isPresent();
+            return find(object.baseOffset())
+                            .filter(first -> first.baseOffset() == object.baseOffset())
+                            .isPresent()
+                    && find(object.endOffset() - 1)
+                            .filter(last -> last.endOffset() == object.endOffset())
+                            .isPresent();
         }
         return true;
     }

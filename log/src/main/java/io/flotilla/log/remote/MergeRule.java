@@ -1,8 +1,9 @@
 package io.flotilla.log.remote;
 
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.LongSummaryStatistics;
+import java.util.function.BiPredicate;
+
 /**
  * Chooses the small objects that one object replaces. It divides a list into <em>groups</em>, each as long as one object may become. A
  * group that can still grow is merged only in runs of similar size, so a record is uploaded a few times, not once per merge.
@@ -70,7 +71,8 @@ public record MergeRule(int minObjects, long maxBytes, long maxSpanMs) {
         if (canGrow || group.size() > MAX_OBJECTS) {
             for (int start = 0; start + minObjects <= group.size(); start++) {
                 List<RemoteObject> run = firstOf(group.subList(start, group.size()));
-                LongSummaryStatistics sizes = run.stream().mapToLong(RemoteObject::size).summaryStatistics();
+                LongSummaryStatistics sizes =
+                        run.stream().mapToLong(RemoteObject::size).summaryStatistics();
                 if (sizes.getSum() >= growth() * sizes.getMax()) {
                     return run;
                 }

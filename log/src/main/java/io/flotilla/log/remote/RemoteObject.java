@@ -1,7 +1,7 @@
 package io.flotilla.log.remote;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 
 /**
  * One entry of a {@link Manifest}: an object that holds whole batches of a range of offsets, followed by their indexes. It takes 80

@@ -2,10 +2,11 @@ package io.flotilla.log.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+
 class MergeRuleTest {
     private static final Origin ORIGIN = new Origin("cluster", new UUID(1, 2), 0);
     private static final MergeRule RULE = new MergeRule(4, 4_000, 100);
@@ -19,7 +20,9 @@ class MergeRuleTest {
     }
 
     private List<Long> chosen() {
-        return RULE.choose(objects, (first, second) -> true).run().stream().map(RemoteObject::baseOffset).toList();
+        return RULE.choose(objects, (first, second) -> true).run().stream()
+                .map(RemoteObject::baseOffset)
+                .toList();
     }
 
     @Test
@@ -73,7 +76,9 @@ class MergeRuleTest {
         ManifestChange decoded = ManifestCodec.decode(ManifestCodec.encode(new ManifestChange.Merged(whole)));
 
         assertThat(manifest.apply(2, 2, decoded).objects()).containsExactly(objects.get(0), whole);
-        assertThat(manifest.accepts(new ManifestChange.Merged(new RemoteObject(ORIGIN, 1, 4, 2, 0, 20, 0, 0, 0)))).isFalse();
-        assertThat(manifest.accepts(new ManifestChange.Merged(new RemoteObject(ORIGIN, 3, 5, 2, 0, 20, 0, 0, 0)))).isFalse();
+        assertThat(manifest.accepts(new ManifestChange.Merged(new RemoteObject(ORIGIN, 1, 4, 2, 0, 20, 0, 0, 0))))
+                .isFalse();
+        assertThat(manifest.accepts(new ManifestChange.Merged(new RemoteObject(ORIGIN, 3, 5, 2, 0, 20, 0, 0, 0))))
+                .isFalse();
     }
 }

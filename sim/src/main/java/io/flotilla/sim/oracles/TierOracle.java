@@ -1,6 +1,5 @@
 package io.flotilla.sim.oracles;
 
-import java.util.HashSet;
 import io.flotilla.broker.Broker;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.model.PartitionId;
@@ -14,6 +13,7 @@ import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -88,8 +88,9 @@ final class UndoOracle {
             truth.manifestIndex = manifest.index();
             // A merge deletes no record, so its sources need no undo list.
             truth.committed.removeIf(name -> manifest.find(name.baseOffset())
-                    .filter(object -> object.name().covers(name))
-                    .isPresent() && !manifest.names(name));
+                            .filter(object -> object.name().covers(name))
+                            .isPresent()
+                    && !manifest.names(name));
             manifest.from(replica.log().logStartOffset()).forEach(object -> truth.committed.add(object.name()));
         }
     }

@@ -1,8 +1,5 @@
 package io.flotilla.sim.world;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Arrays;
 import io.flotilla.broker.tier.StoreCalls;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -11,8 +8,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;

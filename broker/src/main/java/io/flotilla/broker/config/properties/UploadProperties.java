@@ -1,8 +1,8 @@
 package io.flotilla.broker.config.properties;
 
-import io.flotilla.log.remote.MergeRule;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.Section;
+import io.flotilla.log.remote.MergeRule;
 import io.flotilla.wire.format.FormatGate;
 import org.jspecify.annotations.NullMarked;
 
@@ -53,7 +53,8 @@ public final class UploadProperties {
     public static final Property<Integer> MERGE_OBJECTS = SECTION.integer("remote.storage.merge.objects")
             .range(1, MergeRule.MAX_OBJECTS)
             .byDefault("16")
-            .doc("A leader merges a partition's newest small objects once it has this many of similar size. 1 switches all merges off.");
+            .doc(
+                    "A leader merges a partition's newest small objects once it has this many of similar size. 1 switches all merges off.");
 
     public static final Property<Long> SWEEP_INTERVAL_MS = SECTION.longInteger("remote.storage.sweep.interval.ms")
             .range(100, 604_800_000)

@@ -1,11 +1,10 @@
 package io.flotilla.broker.tier.backup;
 
-import java.util.function.BiFunction;
-import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -53,11 +53,15 @@ public final class Folders {
 
     boolean save(String folder, Revision revision, List<ListPart> parts, Consumer<ByteBuf> writer)
             throws ObjectStoreException {
-        put(folder + revision, parts.isEmpty() ? encode(VERSION, writer) : encode(VERSION_WITH_PARTS, out -> {
-            out.writeInt(parts.size());
-            parts.forEach(part -> part.write(out));
-            writer.accept(out);
-        }));
+        put(
+                folder + revision,
+                parts.isEmpty()
+                        ? encode(VERSION, writer)
+                        : encode(VERSION_WITH_PARTS, out -> {
+                            out.writeInt(parts.size());
+                            parts.forEach(part -> part.write(out));
+                            writer.accept(out);
+                        }));
         return deleteBefore(folder, revision);
     }
 
@@ -209,7 +213,8 @@ public final class Folders {
         short version = in.readShort();
         if (version != VERSION && version != VERSION_WITH_PARTS) {
             throw new CorruptObjectException(
-                    key, "has format version " + version + ", and this release reads up to version " + VERSION_WITH_PARTS);
+                    key,
+                    "has format version " + version + ", and this release reads up to version " + VERSION_WITH_PARTS);
         }
         try {
             List<RemoteObject> older = new ArrayList<>();

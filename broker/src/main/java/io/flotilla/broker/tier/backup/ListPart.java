@@ -1,10 +1,11 @@
 package io.flotilla.broker.tier.backup;
 
-import io.netty.buffer.ByteBuf;
-import java.util.List;
-import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.ManifestCodec;
+import io.flotilla.log.remote.RemoteObject;
+import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+
 /**
  * Consecutive objects of a saved list that lie in an immutable object of their own, a <em>part</em>.
  *
@@ -25,7 +26,8 @@ record ListPart(String name, int size, int skip, int count) {
     }
 
     static ListPart read(ByteBuf in) {
-        String name = in.readCharSequence(in.readUnsignedByte(), StandardCharsets.US_ASCII).toString();
+        String name = in.readCharSequence(in.readUnsignedByte(), StandardCharsets.US_ASCII)
+                .toString();
         return new ListPart(name, in.readInt(), in.readInt(), in.readInt());
     }
 

@@ -1,24 +1,25 @@
 package io.flotilla.broker.tier.backup;
 
-import io.netty.buffer.ByteBuf;
-import java.util.List;
-import java.util.ArrayList;
-import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.ManifestCodec;
-import org.jspecify.annotations.Nullable;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.Set;
-import java.util.Map;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
-import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
+import io.flotilla.log.remote.RemoteObject;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
-import io.flotilla.log.meta.Ids;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Saves one leader's revisions of a list of objects. A revision names the newest objects itself, and refers to {@link ListPart}s for the
  * others, so a save writes little more than what has changed. Blocks; one thread at a time.
@@ -69,9 +70,10 @@ public final class ListWriter {
         Folders folders = new Folders(store);
         List<Slice> slices = match(objects);
         Slice last = slices.isEmpty() ? null : slices.get(slices.size() - 1);
-        List<RemoteObject> inline = last != null && last.part() == null && last.objects().size() < maxInline
-                ? slices.remove(slices.size() - 1).objects()
-                : List.of();
+        List<RemoteObject> inline =
+                last != null && last.part() == null && last.objects().size() < maxInline
+                        ? slices.remove(slices.size() - 1).objects()
+                        : List.of();
         List<ListPart> parts = putParts(folders, revision, joinSmall(slices));
         boolean isNewest = folders.save(folder, revision, parts, out -> body.accept(out, inline));
         Set<String> names = parts.stream().map(ListPart::name).collect(Collectors.toSet());
@@ -124,7 +126,8 @@ public final class ListWriter {
         ListPart part = Objects.requireNonNull(entry.getValue().part());
         return count == 0
                 ? null
-                : new Slice(new ListPart(part.name(), part.size(), part.skip() + from, count), objects.subList(0, count));
+                : new Slice(
+                        new ListPart(part.name(), part.size(), part.skip() + from, count), objects.subList(0, count));
     }
 
     private static List<Slice> joinSmall(List<Slice> slices) {
@@ -139,14 +142,19 @@ public final class ListWriter {
             if (neighbors.size() < MAX_SMALL_PARTS) {
                 result.addAll(neighbors);
             } else {
-                addUnstored(result, neighbors.stream().flatMap(slice -> slice.objects().stream()).toList());
+                addUnstored(
+                        result,
+                        neighbors.stream()
+                                .flatMap(slice -> slice.objects().stream())
+                                .toList());
             }
             start = end;
         }
         return result;
     }
 
-    private List<ListPart> putParts(Folders folders, Revision revision, List<Slice> slices) throws ObjectStoreException {
+    private List<ListPart> putParts(Folders folders, Revision revision, List<Slice> slices)
+            throws ObjectStoreException {
         NavigableMap<Long, Slice> next = new TreeMap<>();
         List<ListPart> parts = new ArrayList<>();
         for (Slice slice : slices) {
@@ -165,7 +173,8 @@ public final class ListWriter {
     }
 
     /** The name includes a hash, because a put that timed out may take effect after a retry of the same revision. */
-    private ListPart putPart(Folders folders, Revision revision, List<RemoteObject> objects) throws ObjectStoreException {
+    private ListPart putPart(Folders folders, Revision revision, List<RemoteObject> objects)
+            throws ObjectStoreException {
         byte[] bytes = Folders.encode(Folders.VERSION, out -> ManifestCodec.writeObjects(out, objects));
         String name = revision + "." + Ids.format(UUID.nameUUIDFromBytes(bytes));
         folders.put(ListPart.folder(folder) + name, bytes);
@@ -177,7 +186,8 @@ public final class ListWriter {
         List<String> unused = new Folders(store)
                 .listAll(prefix).stream()
                         .map(ObjectStore.Listed::key)
-                        .filter(key -> key.compareTo(prefix + revision) < 0 && !names.contains(key.substring(prefix.length())))
+                        .filter(key ->
+                                key.compareTo(prefix + revision) < 0 && !names.contains(key.substring(prefix.length())))
                         .limit(ObjectStore.MAX_KEYS)
                         .toList();
         if (!unused.isEmpty()) {

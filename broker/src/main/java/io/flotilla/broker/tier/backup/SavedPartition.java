@@ -1,6 +1,5 @@
 package io.flotilla.broker.tier.backup;
 
-import java.util.stream.Stream;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestCodec;
@@ -8,6 +7,7 @@ import io.flotilla.log.remote.RemoteObject;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A partition's committed log start and manifest: all that a restore needs to know of it. */
 public record SavedPartition(long logStartOffset, Manifest manifest) {
@@ -44,7 +44,8 @@ public record SavedPartition(long logStartOffset, Manifest manifest) {
     }
 
     SavedPartition after(List<RemoteObject> older) {
-        return withObjects(Stream.concat(older.stream(), manifest.objects().stream()).toList());
+        return withObjects(
+                Stream.concat(older.stream(), manifest.objects().stream()).toList());
     }
 
     public void write(ByteBuf out) {

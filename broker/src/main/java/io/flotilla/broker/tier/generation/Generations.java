@@ -36,7 +36,8 @@ public final class Generations {
 
     /** Empty until a leader has begun to copy the partition. */
     public Optional<SavedGeneration> newest() throws IOException {
-        return folders.newestList(folder(origin), (body, older) -> SavedGeneration.read(body).after(older));
+        return folders.newestList(
+                folder(origin), (body, older) -> SavedGeneration.read(body).after(older));
     }
 
     /** The prefix under which {@link #saveSuperseded} writes. */

@@ -1,12 +1,12 @@
 package io.flotilla.broker.tier.generation;
 
-import java.util.stream.Stream;
-import java.util.List;
-import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.Generation;
+import io.flotilla.log.remote.RemoteObject;
 import io.netty.buffer.ByteBuf;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The generation that a restore of a partition takes.
@@ -46,7 +46,8 @@ public record SavedGeneration(int term, long savedMs, Generation generation, boo
     }
 
     SavedGeneration after(List<RemoteObject> older) {
-        return withObjects(Stream.concat(older.stream(), generation.objects().stream()).toList());
+        return withObjects(
+                Stream.concat(older.stream(), generation.objects().stream()).toList());
     }
 
     public void write(ByteBuf out) {

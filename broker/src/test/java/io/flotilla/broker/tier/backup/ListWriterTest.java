@@ -3,30 +3,31 @@ package io.flotilla.broker.tier.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.UUID;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.flotilla.log.remote.Origin;
-import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.MergeRule;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.io.InputStream;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
-import io.flotilla.log.remote.MergeRule;
-import java.util.random.RandomGenerator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import io.flotilla.log.remote.format.CorruptObjectException;
-import io.flotilla.log.remote.Manifest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Saves lists in parts, and compares the cost of an upload at two ages. */
 final class ListWriterTest {
     private static final Origin ORIGIN = new Origin("cluster", new UUID(1, 1), 0);
@@ -66,8 +67,11 @@ final class ListWriterTest {
 
         @Override
         public Page list(String prefix, String after) {
-            return new Page(objects.subMap(prefix, prefix + "~").entrySet().stream()
-                    .map(entry -> new Listed(entry.getKey(), entry.getValue().length)).toList(), false);
+            return new Page(
+                    objects.subMap(prefix, prefix + "~").entrySet().stream()
+                            .map(entry -> new Listed(entry.getKey(), entry.getValue().length))
+                            .toList(),
+                    false);
         }
 
         @Override
@@ -86,7 +90,15 @@ final class ListWriterTest {
         RemoteObject last = run.get(count - 1);
         long size = 90 + run.stream().mapToLong(object -> object.size() - 90).sum();
         RemoteObject merged = new RemoteObject(
-                ORIGIN, run.get(0).baseOffset(), last.endOffset(), 1, 1, size, 90, last.maxTimestamp(), last.uploadedMs());
+                ORIGIN,
+                run.get(0).baseOffset(),
+                last.endOffset(),
+                1,
+                1,
+                size,
+                90,
+                last.maxTimestamp(),
+                last.uploadedMs());
         run.clear();
         objects.add(from, merged);
     }
@@ -97,13 +109,18 @@ final class ListWriterTest {
         MergeRule.Choice choice = rule.choose(objects.subList(finished, objects.size()), (first, second) -> true);
         finished += choice.finishedObjects();
         if (!choice.run().isEmpty()) {
-            merge(finished + objects.subList(finished, objects.size()).indexOf(choice.run().get(0)), choice.run().size());
+            merge(
+                    finished
+                            + objects.subList(finished, objects.size())
+                                    .indexOf(choice.run().get(0)),
+                    choice.run().size());
         }
     }
 
     private void save(int maxInline) throws IOException {
-        writer.save(store, new Revision(term, ++saves), objects, maxInline, (out, inline) ->
-                new SavedPartition(0, Manifest.EMPTY.withObjects(inline)).write(out));
+        writer.save(store, new Revision(term, ++saves), objects, maxInline, (out, inline) -> new SavedPartition(
+                        0, Manifest.EMPTY.withObjects(inline))
+                .write(out));
     }
 
     private List<RemoteObject> saved() throws IOException {
@@ -122,7 +139,9 @@ final class ListWriterTest {
             save(128);
         }
         assertThat(saved()).isEqualTo(objects);
-        System.out.printf("After %d uploads: %d objects, %d bytes per save%n", uploads, objects.size(), store.putBytes / measured);
+        System.out.printf(
+                "After %d uploads: %d objects, %d bytes per save%n",
+                uploads, objects.size(), store.putBytes / measured);
         return store.putBytes / measured;
     }
 

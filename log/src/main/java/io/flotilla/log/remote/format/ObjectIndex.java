@@ -1,6 +1,5 @@
 package io.flotilla.log.remote.format;
 
-import java.util.Set;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.remote.EpochStart;
@@ -10,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 
 /**

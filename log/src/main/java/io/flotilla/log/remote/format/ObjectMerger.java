@@ -1,21 +1,22 @@
 package io.flotilla.log.remote.format;
 
+import io.flotilla.log.fs.Checksum;
+import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.log.remote.EpochStart;
+import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Set;
-import java.util.LinkedHashSet;
 import java.util.Comparator;
-import io.flotilla.log.remote.EpochStart;
-import io.flotilla.log.remote.Origin;
-import io.flotilla.log.remote.RemoteObject;
-import io.flotilla.log.remote.ObjectStore;
-import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.BatchCursor;
-import io.flotilla.log.fs.Checksum;
-import io.flotilla.log.index.AbortedTransaction;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
 /**
  * Builds an object on the heap from the batches of stored ones. The result has the bytes that {@link ObjectWriter} gives the same offsets,
  * so a leader can rebuild it from its log. Used once; not thread-safe.

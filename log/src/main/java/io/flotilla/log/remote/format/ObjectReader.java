@@ -1,6 +1,5 @@
 package io.flotilla.log.remote.format;
 
-import org.jspecify.annotations.Nullable;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
@@ -11,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads parts of objects with ranged requests, and returns only what passes its checksum. Blocks; thread-safe. */
 public final class ObjectReader {
