@@ -15,6 +15,7 @@ request
       partition   int32
       offset      int64
     active        bool tag 1     # it has members at the source. Since format version 5
+    share         bool tag 9     # create it as a share group, unless it exists. It has no offsets. Since format version 8
 response
   errorCode       int16
   groupErrors     []int16        # one for each group; NON_EMPTY_GROUP if this cluster uses the group itself

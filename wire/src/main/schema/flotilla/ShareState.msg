@@ -37,6 +37,13 @@ request
     startOffset  int64
   deletedTopics  []uuid
   deleteAll      bool
+  copyRound      int64   tag 0   # of the mirror link that sends copies. Since format version 8
+  copies         []Copy  tag 1   # start offsets from the link's source. A request with copies has no other changes
+    topicId      uuid
+    partition    int32
+    startOffset  int64
+    ifAbsent     bool            # it does not replace an earlier copy
+    last         bool            # the mirror may open after this round
 
 response
   errorCode        int16
@@ -46,3 +53,4 @@ response
     startOffset    int64
     leaderEpoch    int32
     finishedCount  int64
+  usedTopics       []uuid tag 0   # they took no copies, because this cluster has used the group's state in them

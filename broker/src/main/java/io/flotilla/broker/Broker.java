@@ -164,7 +164,8 @@ public final class Broker {
                 parts, controller.leader(), groups.coordinators(), shareState.coordinators(), tier.services());
         all.add(restore);
         all.add(new BackupStatusComponent(parts, tier, restore.state()));
-        MirrorLinkComponent links = new MirrorLinkComponent(parts, controller.leader(), groups.coordinators());
+        MirrorLinkComponent links =
+                new MirrorLinkComponent(parts, controller.leader(), groups.coordinators(), shareState.offsets());
         all.add(links);
         MirrorComponent mirrors = new MirrorComponent(parts, links.reports());
         all.add(mirrors);

@@ -14,8 +14,11 @@ import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsResponse;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.ListGroupsResponse;
+import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.OffsetForLeaderEpochRequest;
@@ -65,6 +68,11 @@ final class ScriptedSource implements ConnectionHandler {
 
     /** A fetch with a shorter wait gets no records, as from the tiered storage of Kafka 3.6. */
     long readMs;
+
+    /** Of the share group {@code workers}, which exists if {@link #versions} has ListGroups. */
+    long queueStart;
+
+    ErrorCode queueError = ErrorCode.NONE;
 
     FetchRequest lastFetch;
     String lastClientId;
@@ -146,7 +154,9 @@ final class ScriptedSource implements ConnectionHandler {
                 new ListOffsetsResponse(
                         0,
                         List.of(new ListOffsetsResponse.Topic(
-                                "t", List.of(new ListOffsetsResponse.Partition(0, error.code(), -1, start, -1)))));
+                                "t",
+                                List.of(new ListOffsetsResponse.Partition(
+                                        0, error.code(), -1, listOffset((ListOffsetsRequest) request), -1)))));
             case OFFSET_FOR_LEADER_EPOCH -> {
                 int epoch = ((OffsetForLeaderEpochRequest) request)
                         .topics()
@@ -164,8 +174,31 @@ final class ScriptedSource implements ConnectionHandler {
                                 .partitions(List.of(fetch((FetchRequest) request)))
                                 .build()))
                         .build();
+            case LIST_GROUPS ->
+                ListGroupsResponse.builder()
+                        .groups(List.of(ListGroupsResponse.Group.builder()
+                                .groupId("workers")
+                                .protocolType("share")
+                                .build()))
+                        .build();
+            case DESCRIBE_SHARE_GROUP_OFFSETS -> queue();
             default -> throw new AssertionError("unexpected " + api);
         };
+    }
+
+    private DescribeShareGroupOffsetsResponse queue() {
+        var partition = DescribeShareGroupOffsetsResponse.Partition.builder()
+                .startOffset(queueStart)
+                .build();
+        var topic = new DescribeShareGroupOffsetsResponse.Topic("t", topicId, List.of(partition));
+        return new DescribeShareGroupOffsetsResponse(
+                0,
+                List.of(new DescribeShareGroupOffsetsResponse.Group(
+                        "workers", List.of(topic), queueError.code(), null)));
+    }
+
+    private long listOffset(ListOffsetsRequest request) {
+        return request.topics().get(0).partitions().get(0).timestamp() == -1 ? end : start;
     }
 
     private MetadataResponse metadata() {

@@ -63,7 +63,8 @@ final class CopiedOffsets {
      */
     Outcome<ErrorCode> copy(long round, CopyGroupOffsetsRequest.Group source) {
         Group group = groups.get(source.groupId());
-        if (isUsedHere(source.groupId())) {
+        if (isUsedHere(source.groupId())
+                || (ids.typeOf(source.groupId()) != null && !source.offsets().isEmpty())) {
             return Outcome.read(ErrorCode.NON_EMPTY_GROUP);
         }
         MetadataImage image = metadata.get();
@@ -153,7 +154,8 @@ final class CopiedOffsets {
 
     boolean isUsedHere(String groupId) {
         Group group = groups.get(groupId);
-        return ids.typeOf(groupId) != null || (group != null && isUsedHere(group));
+        GroupType type = ids.typeOf(groupId);
+        return (type != null && !type.isCopy(groupId)) || (group != null && isUsedHere(group));
     }
 
     private boolean isUsedHere(Group group) {

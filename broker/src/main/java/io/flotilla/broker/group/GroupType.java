@@ -40,6 +40,11 @@ public interface GroupType {
 
     boolean hasMembers(String groupId);
 
+    /** Returns whether a mirror link created the group, and it has had neither a member nor a seek since. */
+    default boolean isCopy(String groupId) {
+        return false;
+    }
+
     /** Returns when the assignment last changed, as it does when the last member leaves, in milliseconds since the epoch; 0 if unknown. */
     long assignedAt(String groupId);
 

@@ -69,6 +69,12 @@ public final class ShareOffsets {
                 : call(request(groupId).resets(resets).build());
     }
 
+    /** Stores start offsets from a mirror link's source, at least one. Returns the topics that take none, because this cluster uses them. */
+    public CompletableFuture<List<UUID>> copy(String groupId, long round, List<ShareOffsetsRequest.Copy> copies) {
+        return call(request(groupId).copyRound(round).copies(copies).build())
+                .thenApply(ShareOffsetsResponse::usedTopics);
+    }
+
     /** Deletes the group's state in these topics. */
     public CompletableFuture<?> deleteTopics(String groupId, List<UUID> topicIds) {
         return callIfTopicExists(request(groupId).deletedTopics(topicIds).build());

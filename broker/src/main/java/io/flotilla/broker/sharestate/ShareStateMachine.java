@@ -24,6 +24,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -137,10 +138,13 @@ public final class ShareStateMachine implements CoordinatorMachine {
 
     /** Applies an administrator's changes to a group. If there are none, lists its positions. */
     Outcome<ShareOffsetsResponse> offsets(ShareOffsetsRequest request) {
+        if (!request.copies().isEmpty()) {
+            return copy(request.groupId(), request.copyRound(), request.copies());
+        }
         String groupId = request.groupId();
         Map<PartitionId, Snapshot> partitions = partitionsOf(groupId);
         if (request.resets().isEmpty() && request.deletedTopics().isEmpty() && !request.deleteAll()) {
-            return Outcome.read(new ShareOffsetsResponse(ErrorCode.NONE.code(), positions(partitions)));
+            return Outcome.read(new ShareOffsetsResponse(ErrorCode.NONE.code(), positions(partitions), List.of()));
         }
         Set<UUID> deleted = new HashSet<>(request.deletedTopics());
         List<MachineRecord> records = tombstones(groupId, topic -> request.deleteAll() || deleted.contains(topic));
@@ -157,7 +161,46 @@ public final class ShareStateMachine implements CoordinatorMachine {
             }
         }
         heap.require(request.groupId(), growth, false);
-        return Outcome.ofMany(records, new ShareOffsetsResponse(ErrorCode.NONE.code(), List.of()));
+        return Outcome.ofMany(records, new ShareOffsetsResponse(ErrorCode.NONE.code(), List.of(), List.of()));
+    }
+
+    /**
+     * Stores start offsets from a link's source, in the topics in which this cluster has neither delivered nor reset anything. A mirror's
+     * last round also rewrites the unchanged ones, so that no delayed request can follow it.
+     */
+    private Outcome<ShareOffsetsResponse> copy(String groupId, long round, List<ShareOffsetsRequest.Copy> copies) {
+        Map<PartitionId, Snapshot> partitions = partitionsOf(groupId);
+        Set<UUID> used = new LinkedHashSet<>();
+        partitions.forEach((partition, stored) -> {
+            if (stored.copyRound() == 0) {
+                used.add(partition.topicId());
+            }
+        });
+        List<MachineRecord> records = new ArrayList<>();
+        long now = clock.millis();
+        long growth = 0;
+        for (ShareOffsetsRequest.Copy copy : copies) {
+            PartitionId partition = new PartitionId(copy.topicId(), copy.partition());
+            Snapshot stored = partitions.get(partition);
+            if (!used.contains(copy.topicId())
+                    && !isDeletedTopic.test(copy.topicId())
+                    && replaces(copy, round, stored)) {
+                growth += stored == null ? STATE_BYTES : 0;
+                Snapshot before = stored == null ? created(partition, ShareState.UNSTARTED, now) : stored;
+                records.add(new MachineRecord(
+                        key(groupId, partition),
+                        before.copiedIn(round, copy.startOffset()).encode(now)));
+            }
+        }
+        heap.require(groupId, growth, false);
+        return Outcome.ofMany(records, new ShareOffsetsResponse(ErrorCode.NONE.code(), List.of(), List.copyOf(used)));
+    }
+
+    private static boolean replaces(ShareOffsetsRequest.Copy copy, long round, @Nullable Snapshot stored) {
+        return stored == null
+                || (stored.copyRound() < round
+                        && !(copy.ifAbsent() && stored.state().isStarted())
+                        && (copy.last() || copy.startOffset() != stored.state().startOffset()));
     }
 
     /** The start offset of every share partition that has one. */

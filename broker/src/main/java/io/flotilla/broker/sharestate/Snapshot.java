@@ -15,25 +15,37 @@ import java.util.List;
  * @param stateEpoch rises with each read and each reset, so it names the one writer
  * @param sequence rises by one with each write of that writer, and may wrap around
  * @param leaderEpoch the highest term in which the partition's leader has read the state; -1 before the first read
+ * @param copyRound the round of the mirror link that wrote the state; 0 once a leader has read it or an administrator has reset it
  */
-record Snapshot(long createdMs, int topicPartitions, int stateEpoch, int sequence, int leaderEpoch, ShareState state) {
+record Snapshot(
+        long createdMs,
+        int topicPartitions,
+        int stateEpoch,
+        int sequence,
+        int leaderEpoch,
+        ShareState state,
+        long copyRound) {
     private static final short VERSION = 0;
 
     static Snapshot created(long nowMs, int topicPartitions, ShareState state) {
-        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state);
+        return new Snapshot(nowMs, topicPartitions, 0, 0, -1, state, 0);
     }
 
     Snapshot readIn(int term) {
-        return new Snapshot(createdMs, topicPartitions, stateEpoch + 1, 0, term, state);
+        return new Snapshot(createdMs, topicPartitions, stateEpoch + 1, 0, term, state, 0);
     }
 
     Snapshot resetTo(long startOffset) {
+        return copiedIn(0, startOffset);
+    }
+
+    Snapshot copiedIn(long round, long startOffset) {
         return new Snapshot(
-                createdMs, topicPartitions, stateEpoch + 1, 0, leaderEpoch, ShareState.startingAt(startOffset));
+                createdMs, topicPartitions, stateEpoch + 1, 0, leaderEpoch, ShareState.startingAt(startOffset), round);
     }
 
     Snapshot next(ShareState written) {
-        return new Snapshot(createdMs, topicPartitions, stateEpoch, sequence + 1, leaderEpoch, written);
+        return new Snapshot(createdMs, topicPartitions, stateEpoch, sequence + 1, leaderEpoch, written, 0);
     }
 
     boolean hasSameWriter(Snapshot other) {
@@ -48,6 +60,7 @@ record Snapshot(long createdMs, int topicPartitions, int stateEpoch, int sequenc
         ShareSnapshotValue value = ShareSnapshotValue.builder()
                 .createTimestamp(createdMs)
                 .topicPartitions(topicPartitions)
+                .copyRound(copyRound)
                 .writeTimestamp(nowMs)
                 .stateEpoch(stateEpoch)
                 .snapshotEpoch(sequence)
@@ -79,6 +92,7 @@ record Snapshot(long createdMs, int topicPartitions, int stateEpoch, int sequenc
                 value.stateEpoch(),
                 value.snapshotEpoch(),
                 value.leaderEpoch(),
-                new ShareState(value.startOffset(), ranges));
+                new ShareState(value.startOffset(), ranges),
+                value.copyRound());
     }
 }

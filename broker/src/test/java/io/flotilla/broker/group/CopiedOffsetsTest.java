@@ -161,7 +161,11 @@ class CopiedOffsetsTest {
 
     private static CopyGroupOffsetsRequest.Group atSource(long offset, boolean last) {
         return new CopyGroupOffsetsRequest.Group(
-                GroupBed.GROUP, List.of(new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "", last)), List.of(), false);
+                GroupBed.GROUP,
+                List.of(new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "", last)),
+                List.of(),
+                false,
+                false);
     }
 
     private ErrorCode copy(long offset) {

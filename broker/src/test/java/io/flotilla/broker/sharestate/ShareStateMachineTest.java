@@ -224,6 +224,32 @@ class ShareStateMachineTest {
         return Snapshot.decode(response.getNow(null).state()).state();
     }
 
+    @Test
+    void aDelayedCopyNeverFollowsAMirrorsLastRound() {
+        copy(1, TOPIC, 30, false);
+        copy(3, TOPIC, 30, true);
+        failOver();
+        copy(2, TOPIC, 10, false);
+        assertThat(positions())
+                .extracting(ShareOffsetsResponse.Position::startOffset)
+                .containsExactly(30L);
+    }
+
+    @Test
+    void aDeliveryEndsTheCopiesOfItsTopicOnly() {
+        copy(1, TOPIC, 30, false);
+        assertThat(read(1).state().startOffset()).isEqualTo(30);
+        copy(2, TOPIC, 40, false);
+        copy(2, OTHER_TOPIC, 50, false);
+        assertThat(positions())
+                .extracting(ShareOffsetsResponse.Position::startOffset)
+                .containsExactly(30L, 50L);
+    }
+
+    private void copy(long round, UUID topic, long start, boolean last) {
+        change(offsets().copyRound(round).copies(List.of(new ShareOffsetsRequest.Copy(topic, 0, start, false, last))));
+    }
+
     private Snapshot read(int term) {
         return Snapshot.decode(tryRead(TOPIC, term, true).state());
     }

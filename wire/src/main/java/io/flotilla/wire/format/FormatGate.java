@@ -81,6 +81,8 @@ public enum FormatGate {
     SETTINGS_OF_FORMAT_8(8),
     /** A manifest entry replaces a run of objects, and long lists of objects are saved in parts. */
     MERGED_OBJECTS(8),
+    /** Links copy the start offsets of share groups, which an older coordinator would ignore. */
+    MIRRORED_SHARE_GROUPS(8),
     /** Every leader spares the objects of superseded histories, and the keys of revisions end with the broker's start time. */
     SUPERSEDED_HISTORIES(8);
 

@@ -4,6 +4,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
+import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -48,7 +49,9 @@ public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRe
     private record Result(String groupId, ErrorCode error, boolean ahead) {}
 
     private static Outcome<Result> copy(GroupMachine machine, long round, CopyGroupOffsetsRequest.Group group) {
-        Outcome<ErrorCode> copy = machine.copyOffsets(round, group);
+        Outcome<ErrorCode> copy = group.share()
+                ? machine.type(ShareGroups.class).createCopy(group.groupId())
+                : machine.copyOffsets(round, group);
         return Outcome.ofMany(
                 copy.records(), new Result(group.groupId(), copy.response(), machine.isAheadAtSource(group)));
     }

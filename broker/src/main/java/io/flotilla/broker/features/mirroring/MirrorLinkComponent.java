@@ -13,6 +13,7 @@ import io.flotilla.broker.mirror.link.Links;
 import io.flotilla.broker.mirror.link.ReportReturnHandler;
 import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.broker.request.Handler;
+import io.flotilla.broker.sharestate.ShareOffsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -23,7 +24,8 @@ public final class MirrorLinkComponent implements Component {
     private final LinkServices services;
     private final Links links;
 
-    public MirrorLinkComponent(BrokerParts parts, MetadataLeader controller, GroupCoordinators groups) {
+    public MirrorLinkComponent(
+            BrokerParts parts, MetadataLeader controller, GroupCoordinators groups, ShareOffsets shares) {
         this.services = new LinkServices(
                 parts.config(),
                 parts.environment(),
@@ -32,6 +34,7 @@ public final class MirrorLinkComponent implements Component {
                 controller,
                 parts.controller()::askBroker,
                 groups,
+                shares,
                 new RegexWorkers(parts.environment().scheduler().blocking()));
         this.links = new Links(services, parts::leadsMetadata);
     }

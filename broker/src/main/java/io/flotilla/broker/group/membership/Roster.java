@@ -27,7 +27,7 @@ import org.pcollections.TreePSet;
  */
 public final class Roster<G, M, T extends Comparable<T>> {
     /** The epoch of a group without records and of its empty target. Members need an epoch above 0 before the first assignment. */
-    private static final int INITIAL_EPOCH = 1;
+    public static final int INITIAL_EPOCH = 1;
 
     /** The roster itself, and what the coordinator notes about the group outside the log. */
     private static final int OWN_BYTES = 800;

@@ -153,6 +153,22 @@ public final class ShareGroups extends MemberGroups<Long, ShareMember, Partition
         return whileEmpty(groupId, create, work, List::of);
     }
 
+    /** Creates a group that a mirror link has found at its source, unless it exists. */
+    public Outcome<ErrorCode> createCopy(String groupId) {
+        Change<Long, ShareMember, PartitionId> change = openWithinLimit(groupId, true);
+        if (!contains(groupId)) {
+            change.putEpoch(change.group().epoch(), change.group().state());
+            change.requireHeap();
+        }
+        return change.finish(ErrorCode.NONE);
+    }
+
+    /** Every join and every seek raises the epoch. */
+    @Override
+    public boolean isCopy(String groupId) {
+        return group(groupId).epoch() == Roster.INITIAL_EPOCH;
+    }
+
     /** Refuses as {@link #whileEmpty} would, but creates no group. */
     public Outcome<ErrorCode> checkEmpty(String groupId) {
         openEmpty(groupId, true);

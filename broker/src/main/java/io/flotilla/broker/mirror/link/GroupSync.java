@@ -56,7 +56,11 @@ final class GroupSync {
             return Futures.done();
         }
         return SourceGroups.read(round.services(), round.link().name(), pattern, round.source())
-                .thenCompose(source -> settings.run(round, pattern, source).thenCompose(nothing -> copy(source)));
+                .thenCompose(source -> settings.run(round, pattern, source)
+                        .thenCompose(nothing -> copy(source))
+                        .thenCompose(nothing -> new ShareGroupSync(round, local, drained, incomplete::putIfAbsent)
+                                .run(pattern, source.shareGroups))
+                        .thenAccept(copied -> copiedGroups += copied));
     }
 
     int copiedGroups() {
@@ -84,7 +88,8 @@ final class GroupSync {
                                 .flatMap(commit -> inPromoted(commit).stream())
                                 .toList()
                         : List.of(),
-                compares && source.isActive(id))));
+                compares && source.isActive(id),
+                false)));
         groups.removeIf(group -> group.offsets().isEmpty() && group.promoted().isEmpty());
         GroupTopics topics = source.topics(round.source());
         return LocalGroups.send(round.services(), round.number(), groups).thenCompose(answers -> {

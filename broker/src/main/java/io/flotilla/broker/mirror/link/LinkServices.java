@@ -14,6 +14,7 @@ import io.flotilla.broker.metadata.leaders.ClusterView;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.regex.RegexWorkers;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.sharestate.ShareOffsets;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
@@ -34,6 +35,7 @@ public record LinkServices(
         MetadataLeader controller,
         BrokerChannel brokers,
         GroupCoordinators groups,
+        ShareOffsets shares,
         RegexWorkers expressions) {
 
     MetadataImage image() {
@@ -73,7 +75,7 @@ public record LinkServices(
                         loop);
     }
 
-    private <R> CompletableFuture<R> onLoop(CompletableFuture<R> future) {
+    <R> CompletableFuture<R> onLoop(CompletableFuture<R> future) {
         return future.whenCompleteAsync((result, failure) -> {}, loop);
     }
 

@@ -30,9 +30,7 @@ final class LocalGroups {
         return send(
                 services,
                 0,
-                ids.stream()
-                        .map(id -> new Group(id, List.of(), List.of(), false))
-                        .toList());
+                ids.stream().map(id -> Group.builder().groupId(id).build()).toList());
     }
 
     /** Returns an answer for each group. */

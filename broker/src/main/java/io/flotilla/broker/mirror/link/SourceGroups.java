@@ -40,6 +40,9 @@ final class SourceGroups {
     /** By id, all that the link's user may describe, also those that do not match. */
     final SortedMap<String, ListGroupsResponse.Group> listed = new TreeMap<>();
 
+    /** The share groups among {@link #listed}, each with its coordinator. */
+    final SortedMap<String, SourceConnection> shareGroups = new TreeMap<>();
+
     /** By group. */
     final SortedMap<String, List<Commit>> commits = new TreeMap<>();
 
@@ -62,7 +65,7 @@ final class SourceGroups {
         }
         return Futures.gather(source.cluster().brokers(), broker -> broker.call(
                                 ListGroupsRequest.builder().build())
-                        .thenCompose(listed -> services.matching(link, pattern, groups.withOffsets(listed)))
+                        .thenCompose(listed -> services.matching(link, pattern, groups.withOffsets(broker, listed)))
                         .thenCompose(ids -> groups.fetch(broker, new ArrayDeque<>(ids)))
                         .exceptionally(failure -> {
                             groups.failures.put(
@@ -89,11 +92,14 @@ final class SourceGroups {
         return new GroupTopics(committed, listed.keySet(), new HashSet<>(source.names()));
     }
 
-    private List<String> withOffsets(ListGroupsResponse response) {
+    private List<String> withOffsets(SourceConnection broker, ListGroupsResponse response) {
         if (response.errorCode() != ErrorCode.NONE.code()) {
             throw SourceException.ofCode(response.errorCode(), "list the groups", "DESCRIBE on the groups");
         }
         response.groups().forEach(group -> listed.put(group.groupId(), group));
+        response.groups().stream()
+                .filter(group -> group.protocolType().equals("share"))
+                .forEach(group -> shareGroups.put(group.groupId(), broker));
         return response.groups().stream()
                 .filter(group -> !group.protocolType().equals("share"))
                 .map(ListGroupsResponse.Group::groupId)

@@ -83,8 +83,8 @@ final class GroupChecks {
                 findings.add(
                         Level.WARNING,
                         "share-group",
-                        "A link does not copy the progress of share groups.",
-                        "Let them finish at the source, then set their start here with `flotilla group seek --create share`.",
+                        "A link copies only the start offsets of share groups, so they repeat the jobs that they finished after an unfinished one.",
+                        "Let their workers acknowledge the jobs that they hold before you stop them.",
                         id);
             } else if (group.protocolType().equals("connect")) {
                 findings.add(

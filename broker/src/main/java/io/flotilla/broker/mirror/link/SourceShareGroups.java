@@ -1,0 +1,88 @@
+package io.flotilla.broker.mirror.link;
+
+import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.mirror.source.SourceConnection;
+import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** The start offsets of a source's share groups, read once. */
+final class SourceShareGroups {
+    /** Later versions add the lag, for which the source asks each partition's leader. */
+    private static final int VERSION = 0;
+
+    private static final int GROUPS_PER_REQUEST = 100;
+
+    /** By group, topic and partition; -1 where the group's reset policy has yet to decide. */
+    final SortedMap<String, Map<String, Map<Integer, Long>>> starts = new TreeMap<>();
+
+    /** By group: why its start offsets could not be read. */
+    final SortedMap<String, SourceException> failures = new TreeMap<>();
+
+    private SourceShareGroups() {}
+
+    /** Asks each group's coordinator. Never fails. */
+    static CompletableFuture<SourceShareGroups> read(List<String> ids, Map<String, SourceConnection> coordinators) {
+        SourceShareGroups groups = new SourceShareGroups();
+        Map<SourceConnection, List<String>> byCoordinator = new LinkedHashMap<>();
+        ids.forEach(id -> byCoordinator
+                .computeIfAbsent(coordinators.get(id), first -> new ArrayList<>())
+                .add(id));
+        return Futures.gather(
+                        byCoordinator.entrySet(),
+                        each -> Futures.inChunks(
+                                each.getValue(), GROUPS_PER_REQUEST, chunk -> groups.describe(each.getKey(), chunk)))
+                .thenApply(all -> groups);
+    }
+
+    private CompletableFuture<Void> describe(SourceConnection coordinator, List<String> ids) {
+        DescribeShareGroupOffsetsRequest request = new DescribeShareGroupOffsetsRequest(ids.stream()
+                .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
+                .toList());
+        return coordinator
+                .call(
+                        DescribeShareGroupOffsetsResponse.class,
+                        ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
+                        VERSION,
+                        version -> request)
+                .thenAccept(response -> response.groups().forEach(this::take))
+                .exceptionally(failure -> {
+                    ids.forEach(id -> failures.put(id, SourceException.of(failure)));
+                    return null;
+                });
+    }
+
+    /** Takes all of a group's partitions or none, because a missing one counts as new. */
+    private void take(DescribeShareGroupOffsetsResponse.Group group) {
+        short error = group.errorCode();
+        Map<String, Map<Integer, Long>> topics = new TreeMap<>();
+        for (DescribeShareGroupOffsetsResponse.Topic topic : group.topics()) {
+            for (DescribeShareGroupOffsetsResponse.Partition partition : topic.partitions()) {
+                error = error == ErrorCode.NONE.code() ? partition.errorCode() : error;
+                topics.computeIfAbsent(topic.topicName(), first -> new HashMap<>())
+                        .put(partition.partitionIndex(), Math.max(-1, partition.startOffset()));
+            }
+        }
+        if (error == ErrorCode.NONE.code()) {
+            starts.put(group.groupId(), topics);
+        } else if (error != ErrorCode.GROUP_ID_NOT_FOUND.code()) {
+            failures.put(group.groupId(), explain(group.groupId(), error));
+        }
+    }
+
+    private static SourceException explain(String id, short error) {
+        return error == ErrorCode.UNSUPPORTED_VERSION.code()
+                ? new SourceException(SourceException.Kind.UNSUPPORTED, "The source has share groups turned off")
+                : SourceException.ofCode(error, "read the start offsets of group " + id, "DESCRIBE on the group");
+    }
+}
