@@ -11,6 +11,7 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.sim.world.SimWorld;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +39,9 @@ public final class TierOracle {
 
     private long merges;
 
+    /** The merged objects by folder since the cluster first came to rest; null before that. */
+    private @Nullable Map<String, List<ObjectName>> lateMerges;
+
     /** What any replica of a partition knows to be committed. */
     private static final class Truth {
         final Map<Long, Manifest> byIndex = new HashMap<>();
@@ -58,7 +62,7 @@ public final class TierOracle {
         this.store = store;
         this.backups = new BackupOracle(world, store);
         store.beforeDelete(this::checkDeletion);
-        store.afterPut(key -> merges += isMerged(key) ? 1 : 0);
+        store.afterPut(this::notePut);
         this.undo = new UndoOracle(world, store);
     }
 
@@ -111,13 +115,30 @@ public final class TierOracle {
         return merges;
     }
 
-    /** Whether an object spans exactly two or more stored ones. */
-    private boolean isMerged(String key) {
-        String folder = key.substring(0, key.lastIndexOf('/') + 1);
+    private void notePut(String key) {
+        String folder = folderOf(key);
         ObjectName name = ObjectName.parse(key.substring(folder.length())).orElse(null);
-        if (name == null) {
-            return false;
+        if (name != null && isMerged(folder, name)) {
+            merges++;
+            if (lateMerges != null) {
+                lateMerges.computeIfAbsent(folder, unused -> new ArrayList<>()).add(name);
+            }
         }
+    }
+
+    private static String folderOf(String key) {
+        return key.substring(0, key.lastIndexOf('/') + 1);
+    }
+
+    /** A client that keeps writing causes further merges, and sweeps spare what those have just replaced. */
+    private static boolean isReplacedBy(Map<String, List<ObjectName>> merged, String key) {
+        String folder = folderOf(key);
+        ObjectName name = ObjectName.parse(key.substring(folder.length())).orElseThrow();
+        return merged.getOrDefault(folder, List.of()).stream().anyMatch(each -> each.covers(name));
+    }
+
+    /** Whether an object spans exactly two or more stored ones. */
+    private boolean isMerged(String folder, ObjectName name) {
         Set<Long> reached = new HashSet<>(Set.of(name.baseOffset()));
         store.objects().subMap(folder, folder + "~").keySet().stream()
                 .flatMap(other -> ObjectName.parse(other.substring(folder.length())).stream())
@@ -183,6 +204,9 @@ public final class TierOracle {
         if (store.hasLateChanges()) {
             return "the store has yet to carry out calls that timed out";
         }
+        Map<String, List<ObjectName>> merged = lateMerges == null ? new HashMap<>() : lateMerges;
+        lateMerges = merged;
+        orphans.removeIf(key -> isReplacedBy(merged, key));
         return orphans.isEmpty() ? null : "no manifest names " + orphans;
     }
 }
