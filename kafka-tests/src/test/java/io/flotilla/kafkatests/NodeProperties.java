@@ -64,6 +64,7 @@ final class NodeProperties {
         // As in Kafka, whose tests expect replicas and leaders to stay where they are.
         properties.put("auto.replica.rebalance.enable", "false");
         properties.put("leader.imbalance.check.interval.seconds", "300");
+        properties.put("replica.rebalance.disk.ceiling.percent", "100");
         properties.put("log.cleaner.dedupe.buffer.size", String.valueOf(2 << 20));
         properties.put("feature.auto.upgrade.enable", String.valueOf(!FeatureVersions.isFixed(cluster)));
         if (cluster.brokerSecurityProtocol() == SecurityProtocol.SASL_PLAINTEXT) {

@@ -80,7 +80,7 @@ public final class ProcessCluster implements AutoCloseable {
         ProcessCluster cluster = new ProcessCluster(sites, directory, voters);
         try {
             for (int id = 1; id <= sites.size(); id++) {
-                cluster.broker(id).writeProperties(cluster.properties(id, properties));
+                cluster.broker(id).writeProperties(cluster.properties(id, Release.PRESENT, properties));
                 cluster.startBroker(id);
             }
             cluster.awaitReady();
@@ -94,7 +94,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    private Map<String, String> properties(int id, Map<String, String> extra) {
+    private Map<String, String> properties(int id, Release release, Map<String, String> extra) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("node.id", String.valueOf(id));
         all.put(
@@ -111,6 +111,10 @@ public final class ProcessCluster implements AutoCloseable {
         all.put("group.initial.rebalance.delay.ms", "0");
         // As in production, whatever this machine has: partitions and connections meet across threads.
         all.put("num.network.threads", "2");
+        if (release.equals(Release.PRESENT)) {
+            // Other programs fill the host's disk. Releases up to 0.6.0 refuse this property.
+            all.put("replica.rebalance.disk.ceiling.percent", "100");
+        }
         all.putAll(extra);
         all.replaceAll((name, value) -> value.replace(ID, String.valueOf(id)));
         return all;
@@ -223,7 +227,7 @@ public final class ProcessCluster implements AutoCloseable {
     /** Starts a broker that is not running with another release, and these properties beside those of a test cluster. */
     public void startBroker(int id, Release release, Map<String, String> properties) throws IOException {
         broker(id).install(release);
-        broker(id).writeProperties(properties(id, properties));
+        broker(id).writeProperties(properties(id, release, properties));
         startBroker(id);
     }
 

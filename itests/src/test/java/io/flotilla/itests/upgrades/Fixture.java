@@ -160,6 +160,7 @@ final class Fixture {
             assertThat(settings(admin, BROKER, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)
                             .entrySet())
                     .filteredOn(setting -> !SettingsFixture.CLUSTER_SETTINGS.containsKey(setting.getKey()))
+                    .filteredOn(setting -> !setting.getKey().equals(SettingsFixture.DISK_CEILING))
                     .hasSameElementsAs(CLUSTER_SETTINGS.entrySet());
             assertThat(get(admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata()))
                     .isEqualTo(OFFSETS);

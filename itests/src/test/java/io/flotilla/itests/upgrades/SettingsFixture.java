@@ -24,7 +24,8 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * What the metadata holds from format version 5 on: a queue's backoff and delay, an Iceberg topic, and an ACL for a group of users. Version 6
- * adds settings of the cluster and of topics, and version 7 keys of topic rules. Change nothing here that an old fixture would contradict.
+ * adds settings of the cluster and of topics, version 7 keys of topic rules, and version 8 the disk ceiling.
+ * Change nothing here that an old fixture would contradict.
  */
 record SettingsFixture(Clients clients) {
     static final int SINCE_FORMAT = 5;
@@ -47,6 +48,7 @@ record SettingsFixture(Clients clients) {
             "remote.storage.delete.delay.ms",
                     Long.toString(Duration.ofDays(36_500).toMillis()),
             "topic.rules", "[{\"match\":\"forbidden\",\"refuse\":\"reserved\"}]");
+    static final String DISK_CEILING = "replica.rebalance.disk.ceiling.percent";
     private static final String FORMAT_7_RULES = "[{\"match\":\"forbidden\",\"refuse\":\"reserved\"},"
             + "{\"match\":\"bounded\",\"total-partitions\":2,\"total-size\":\"1024\",\"iceberg-table\":\"lake.*\"}]";
     private static final ConfigResource HELD_TOPIC =
@@ -90,6 +92,8 @@ record SettingsFixture(Clients clients) {
         }
         cli.out("cluster config set topic.rules=" + FORMAT_7_RULES);
         Await.untilAsserted(() -> assertSinceFormat6(Feature.FORMAT.highest()));
+        cli.out("cluster config set " + DISK_CEILING + "=99");
+        Await.untilAsserted(this::assertSinceFormat8);
     }
 
     private static String options(Map<String, String> settings) {
@@ -123,6 +127,12 @@ record SettingsFixture(Clients clients) {
         }
         assertThat(Clients.values(clients.consumeAll(HELD_TOPIC.name()))).containsExactly("unread");
         assertThat(new Cli(clients).failure("topic create forbidden")).contains("reserved");
+    }
+
+    void assertSinceFormat8() throws Exception {
+        try (Admin admin = clients.admin()) {
+            assertSettings(admin, new ConfigResource(ConfigResource.Type.BROKER, ""), Map.of(DISK_CEILING, "99"));
+        }
     }
 
     private static Config assertSettings(Admin admin, ConfigResource resource, Map<String, String> expected)
