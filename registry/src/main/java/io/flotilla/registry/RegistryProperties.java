@@ -36,7 +36,7 @@ public final class RegistryProperties implements PropertyProvider {
     static final Property<Integer> REPLICATION_FACTOR = SECTION.integer("schema.registry.replication.factor")
             .range(1, Short.MAX_VALUE)
             .byDefault("3")
-            .doc("The replicas of `_schemas` when the registry creates it. A smaller cluster gets fewer, but not two.");
+            .doc("The replicas of `_schemas` when the registry creates it. A smaller cluster gets one on each broker.");
 
     static final Property<Integer> TIMEOUT_MS = SECTION.integer("schema.registry.request.timeout.ms")
             .range(100, 25_000)

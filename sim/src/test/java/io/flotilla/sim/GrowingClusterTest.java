@@ -57,6 +57,15 @@ class GrowingClusterTest {
     }
 
     @Test
+    void internalTopicsGetTwoReplicasWhereOtherTopicsDo() {
+        properties.put("default.replication.factor", "2");
+        cluster.start(2);
+        createOffsetsTopic();
+
+        assertThat(offsets()).allMatch(partition -> partition.replicas().size() == 2);
+    }
+
+    @Test
     void aDeadBrokerDoesNotCountAsTheThird() {
         cluster.start(2);
         createOffsetsTopic();

@@ -7,7 +7,6 @@ import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Assignment;
-import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -173,13 +173,17 @@ final class Reassignments {
         return records;
     }
 
-    /** Raises the partitions of an internal topic toward {@code factor}, with replicas on the first of these brokers that have none. */
-    List<MachineRecord> addReplicas(TopicInfo topic, List<Integer> brokers, int factor) {
+    /**
+     * Raises the partitions of an internal topic, with replicas on the first of these brokers that have none.
+     *
+     * @param factor the number of replicas for a number of brokers
+     */
+    List<MachineRecord> addReplicas(TopicInfo topic, List<Integer> brokers, IntUnaryOperator factor) {
         for (int partition = 0; partition < topic.partitions(); partition++) {
             Assignment now = topic.assignments().get(partition);
             List<Integer> target = new ArrayList<>(now.target());
             List<Integer> candidates = Assignment.without(brokers, target);
-            int missing = InternalTopic.factorFor(factor, target.size() + candidates.size()) - target.size();
+            int missing = factor.applyAsInt(target.size() + candidates.size()) - target.size();
             for (int broker : candidates.subList(0, Math.max(0, missing))) {
                 int count = target.size() + 1;
                 // It is preferred as leader by its share of them.

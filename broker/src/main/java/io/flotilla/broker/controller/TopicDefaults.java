@@ -31,10 +31,22 @@ final class TopicDefaults {
         return internal(topic)
                 .map(own -> own.strictReplication()
                         ? own.replicationFactor()
-                        : InternalTopic.factorFor(own.replicationFactor(), expectedBrokers()))
-                .or(() -> new ConfigLayers(
-                                state.brokerConfigs(config.nodeId()), state.clusterConfigs, config.explicit())
-                        .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR))
+                        : internalFactor(own, expectedBrokers()))
+                .orElseGet(this::defaultFactor);
+    }
+
+    /**
+     * Returns how many replicas an internal topic gets on so many brokers. Two replicas stop with either broker, so two brokers get one,
+     * unless the operator has chosen two for other topics: offsets and transactions must survive what their records survive.
+     */
+    int internalFactor(InternalTopic topic, int brokers) {
+        int asked = topic.replicationFactor();
+        return brokers == 2 && asked > 2 && defaultFactor() != 2 ? 1 : Math.min(asked, brokers);
+    }
+
+    private int defaultFactor() {
+        return new ConfigLayers(state.brokerConfigs(config.nodeId()), state.clusterConfigs, config.explicit())
+                .dynamicValue(BrokerProperties.DEFAULT_REPLICATION_FACTOR)
                 .orElse(config.get(BrokerProperties.DEFAULT_REPLICATION_FACTOR));
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param name satisfies {@link TopicNames#isInternal}
  * @param strictReplication whether creation waits for {@code replicationFactor} brokers. If not, a smaller cluster creates the topic with
- *     {@linkplain #factorFor fewer} replicas, and brokers that join later get the missing ones.
+ *     fewer replicas, and brokers that join later get the missing ones.
  * @param configs the topic's own settings; not empty
  */
 @NullMarked
@@ -19,10 +19,5 @@ public record InternalTopic(
             throw new IllegalArgumentException(name + " is not the name of an internal topic");
         }
         configs = Map.copyOf(configs);
-    }
-
-    /** Returns how many replicas so many brokers get. Two replicas stop with either broker, so two brokers get one unless two were asked for. */
-    public static int factorFor(int asked, int brokers) {
-        return brokers == 2 && asked > 2 ? 1 : Math.min(asked, brokers);
     }
 }

@@ -2,7 +2,6 @@ package io.flotilla.registry.log;
 
 import io.flotilla.broker.component.BrokerCore;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.SchemasTopic;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -79,8 +78,7 @@ public final class ClusterTopic implements Topic {
 
     @Override
     public CompletableFuture<Void> create() {
-        int factor = InternalTopic.factorFor(
-                replicationFactor, core.image().brokers().size());
+        int factor = Math.min(replicationFactor, core.image().brokers().size());
         CreateTopicsRequest.Topic topic = CreateTopicsRequest.Topic.builder()
                 .name(TopicNames.SCHEMAS)
                 .numPartitions(1)
