@@ -20,6 +20,8 @@ request
   voters       []Voter tag 6 # with stamps: the caller's controller.quorum.voters, unless it may be a copy. Empty up to release 0.6.0
     nodeId     int32
     address    string        # host:port
+  voterAddress string? = null tag 7    # the caller's own entry in its controller.quorum.voters
+  directories  []uuid tag 8  # the ids of the caller's log directories, which a copy shares. Empty up to release 0.6.0
   foundingId   string? = null tag 40   # see ClusterIdRecord; compared only if both brokers have one
 
 response

@@ -142,6 +142,13 @@ final class CalmCluster {
         return copy;
     }
 
+    /** Like {@link #startCopy(int, String)}, but with an empty disk. */
+    SimBroker startEmpty(int id, String voters) {
+        SimBroker broker = newBroker(Subnet.STANDBY, id, voters);
+        broker.start();
+        return broker;
+    }
+
     private SimBroker newBroker(int id, String voters) {
         return newBroker(Subnet.PRIMARY, id, voters);
     }

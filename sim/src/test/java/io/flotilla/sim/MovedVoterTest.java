@@ -80,6 +80,36 @@ class MovedVoterTest {
     }
 
     @Test
+    void anOriginalDisplacesTheCopyThatStartedWhileItWasDown() {
+        begin(3);
+        cluster.broker(3).kill();
+        SimBroker copy = cluster.startCopy(3, COPY_AS_THIRD);
+        copy.onDecommission(() -> true, () -> {});
+        cluster.runUntil(copy::isReady);
+        write();
+
+        cluster.broker(3).start();
+        cluster.runUntil(cluster.broker(3)::isReady);
+        write();
+        cluster.runUntil(() -> replica(3).highWatermark() == 3);
+    }
+
+    @Test
+    void aReplacedMachineThatReturnsDoesNotDisplaceItsReplacement() {
+        begin(3);
+        cluster.broker(3).kill();
+        SimBroker replacement = cluster.startEmpty(3, COPY_AS_THIRD);
+        cluster.runUntil(replacement::isReady);
+
+        cluster.broker(3).start();
+        for (int tenth = 0; tenth < 150; tenth++) {
+            cluster.run(100);
+            assertThat(replacement.isReady()).isTrue();
+        }
+        assertThat(cluster.broker(3).isReady()).isFalse();
+    }
+
+    @Test
     void aBrokerThatIsCutOffFromTheOriginalDoesNotFollowItsCopy() {
         begin(3);
         cluster.network.block(SimBroker.host(1), SimBroker.host(3));

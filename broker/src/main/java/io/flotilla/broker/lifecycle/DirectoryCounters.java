@@ -9,6 +9,7 @@ import io.flotilla.log.fs.ShortageException;
 import io.flotilla.wire.format.FormatGate;
 import java.io.IOException;
 import java.util.List;
+import java.util.UUID;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -84,6 +85,11 @@ public final class DirectoryCounters implements StampExchange {
                 .map(directory -> directory.counter().published())
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    @Override
+    public List<UUID> directoryIds() {
+        return directories.workingIds();
     }
 
     @Override

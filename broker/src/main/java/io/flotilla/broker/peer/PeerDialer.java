@@ -75,7 +75,10 @@ record PeerDialer(
     /** The next handshake of a connection. */
     PeerHelloRequest.Builder hello(PeerLogin login) {
         ClusterIdentity cluster = identity.cluster().get();
+        HostPort asVoter = identity.voters().get(identity.nodeId());
         return login.addTo(PeerHelloRequest.builder())
+                .voterAddress(asVoter == null ? null : asVoter.toString())
+                .directories(identity.stamps().directoryIds())
                 .clusterId(cluster.id())
                 .foundingId(cluster.foundingId())
                 .nodeId(identity.nodeId())

@@ -189,6 +189,15 @@ final class PeerLink implements ConnectionHandler {
         });
     }
 
+    /** This broker has refused a second process with the peer's node id. That may be the original, and this link lead to its copy. */
+    void duplicated(PeerHelloRequest hello) {
+        loop.execute(() -> {
+            if (up != null && route.yieldTo(hello)) {
+                connection.close();
+            }
+        });
+    }
+
     @Override
     public void opened(Connection opened) {
         dialing = false;

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
@@ -41,7 +42,8 @@ final class PeerReception {
 
     private final PeerIdentity identity;
     private final Clock clock;
-    private final Greeted greeted;
+    private final Consumer<PeerHelloRequest> greeted;
+    private final Consumer<PeerHelloRequest> duplicated;
     private final ForeignCallers foreign;
     private final IntFunction<Optional<HostPort>> dialedAddress;
     private final IntSupplier maxLanes;
@@ -62,13 +64,16 @@ final class PeerReception {
     private volatile boolean closed;
 
     /**
+     * @param greeted gets each accepted handshake
+     * @param duplicated gets each one that is refused because another process has its node id
      * @param dialedAddress where this broker dials a node id
      * @param maxLanes of all brokers together
      */
     PeerReception(
             PeerIdentity identity,
             Clock clock,
-            Greeted greeted,
+            Consumer<PeerHelloRequest> greeted,
+            Consumer<PeerHelloRequest> duplicated,
             IntFunction<Optional<HostPort>> dialedAddress,
             IntSupplier maxLanes) {
         this.maxLanes = maxLanes;
@@ -76,12 +81,8 @@ final class PeerReception {
         this.identity = identity;
         this.clock = clock;
         this.greeted = greeted;
+        this.duplicated = duplicated;
         this.foreign = new ForeignCallers(clock);
-    }
-
-    /** Told of every accepted greeting. */
-    interface Greeted {
-        void greeted(PeerHelloRequest hello);
     }
 
     /** What comes of a greeting. */
@@ -142,6 +143,7 @@ final class PeerReception {
             return new Guest(nodeId, hello.incarnation(), sessions.incrementAndGet(), connection, now);
         });
         if (guest.incarnation != hello.incarnation()) {
+            duplicated.accept(hello);
             return new Rejected(
                     ErrorCode.DUPLICATE_BROKER_REGISTRATION,
                     "another broker with node.id " + hello.nodeId() + " is alive at " + guest.connection.remoteAddress()
@@ -155,7 +157,7 @@ final class PeerReception {
             callersCluster = hello.clusterId();
         }
         takeStamps(guest, hello);
-        greeted.greeted(hello);
+        greeted.accept(hello);
         return new Accepted(guest);
     }
 

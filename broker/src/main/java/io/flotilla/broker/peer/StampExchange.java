@@ -2,6 +2,7 @@ package io.flotilla.broker.peer;
 
 import io.flotilla.log.counter.DirectoryStamp;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,6 +19,9 @@ public interface StampExchange {
 
     /** On the caller: the newest stamps of its own directories. */
     List<DirectoryStamp> published();
+
+    /** On the caller: the ids of its working directories, also before they have stamps. */
+    List<UUID> directoryIds();
 
     /** On the called broker: takes the caller's newest stamps. */
     void remember(int caller, List<DirectoryStamp> stamps);

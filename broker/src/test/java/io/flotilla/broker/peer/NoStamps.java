@@ -2,6 +2,7 @@ package io.flotilla.broker.peer;
 
 import io.flotilla.log.counter.DirectoryStamp;
 import java.util.List;
+import java.util.UUID;
 
 /** For links between brokers without log directories. */
 final class NoStamps implements StampExchange {
@@ -17,6 +18,11 @@ final class NoStamps implements StampExchange {
 
     @Override
     public List<DirectoryStamp> published() {
+        return List.of();
+    }
+
+    @Override
+    public List<UUID> directoryIds() {
         return List.of();
     }
 
