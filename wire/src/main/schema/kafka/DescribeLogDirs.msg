@@ -27,3 +27,4 @@ response
     bytesPerSecond      int64        2+ tag 10001 ignorable   # the write speed that the disk has shown, or 0
     syncNanos           int64        2+ tag 10002 ignorable
     saturatedPercent    int32        2+ tag 10003 ignorable   # of the last second, in which writes waited for the disk
+    device              int64        2+ tag 10004 ignorable   # the same for a broker's directories on one file system; 0 if unknown

@@ -35,12 +35,13 @@ final class Usage {
     record Partition(long bytes, double bytesPerSecond) {}
 
     /**
-     * A working log directory.
+     * A working log directory, or all those that share a disk, under the path of the first.
      *
+     * @param device identifies the file system; 0 if that is unknown
      * @param replicas their sizes
      * @param futures the bytes copied so far, of the replicas that move here from the broker's other directories
      */
-    record Directory(String path, long totalBytes, long freeBytes, Map<Name, Long> replicas, Map<Name, Long> futures) {
+    record Directory(String path, long device, long totalBytes, long freeBytes, Map<Name, Long> replicas, Map<Name, Long> futures) {
         static Directory of(DescribeLogDirsResponse.LogDir reported) {
             Map<Name, Long> replicas = new HashMap<>();
             Map<Name, Long> futures = new HashMap<>();
@@ -50,7 +51,23 @@ final class Usage {
                             .put(new Name(topic.name(), replica.partitionIndex()), replica.partitionSize());
                 }
             }
-            return new Directory(reported.logDir(), reported.totalBytes(), reported.usableBytes(), replicas, futures);
+            return new Directory(reported.logDir(), reported.device(), reported.totalBytes(), reported.usableBytes(), replicas, futures);
+        }
+
+        /** Quotas can divide a file system, and then the space differs. */
+        boolean sharesSpaceWith(Directory other) {
+            return device != 0 && device == other.device && isLike(other);
+        }
+
+        Directory mergedWith(Directory other) {
+            return new Directory(
+                    path, device, totalBytes, freeBytes, union(replicas, other.replicas), union(futures, other.futures));
+        }
+
+        private static Map<Name, Long> union(Map<Name, Long> first, Map<Name, Long> second) {
+            Map<Name, Long> all = new HashMap<>(first);
+            all.putAll(second);
+            return all;
         }
 
         boolean isLike(Directory other) {
@@ -62,11 +79,24 @@ final class Usage {
     /** The working log directories of a broker. */
     record Disks(List<Directory> directories) {
         static Disks of(DescribeLogDirsResponse response) {
-            return new Disks(response.results().stream()
+            List<Directory> disks = new ArrayList<>();
+            response.results().stream()
                     .filter(reported ->
                             reported.errorCode() == 0 && reported.totalBytes() > 0 && reported.usableBytes() >= 0)
                     .map(Directory::of)
-                    .toList());
+                    .forEach(directory -> add(disks, directory));
+            return new Disks(disks);
+        }
+
+        /** Counts a disk's free space once, for otherwise moves could fill it once for each of its directories. */
+        private static void add(List<Directory> disks, Directory directory) {
+            for (int i = 0; i < disks.size(); i++) {
+                if (disks.get(i).sharesSpaceWith(directory)) {
+                    disks.set(i, disks.get(i).mergedWith(directory));
+                    return;
+                }
+            }
+            disks.add(directory);
         }
 
         long freeBytes() {

@@ -28,9 +28,9 @@ public final class UsageSurvey {
     private static final long MAX_REUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final DescribeLogDirsRequest EVERYTHING =
-            DescribeLogDirsRequest.builder().topics(null).build();
+            DescribeLogDirsRequest.builder().topics(null).includeLoad(true).build();
     private static final DescribeLogDirsRequest DISKS_ONLY =
-            DescribeLogDirsRequest.builder().topics(List.of()).build();
+            DescribeLogDirsRequest.builder().topics(List.of()).includeLoad(true).build();
 
     /** Asks brokers as {@code ControllerClient.askAll} does. */
     public interface Ask {

@@ -17,8 +17,8 @@ class DirectoryTallyTest {
     void countsWhatMovesInProgressStillAddAndFree() {
         // Partition 0 catches up, 1 moves to /b, 2 leaves the broker, and 3 has not arrived yet.
         var a = new DirectoryTally(
-                new Usage.Directory("/a", 1_000, 700, Map.of(name(0), 40L, name(1), 100L, name(2), 100L), Map.of()));
-        var b = new DirectoryTally(new Usage.Directory("/b", 1_000, 970, Map.of(), Map.of(name(1), 30L)));
+                new Usage.Directory("/a", 1, 1_000, 700, Map.of(name(0), 40L, name(1), 100L, name(2), 100L), Map.of()));
+        var b = new DirectoryTally(new Usage.Directory("/b", 2, 1_000, 970, Map.of(), Map.of(name(1), 30L)));
 
         for (int index : List.of(0, 1, 3)) {
             var partition = new PartitionLoad(

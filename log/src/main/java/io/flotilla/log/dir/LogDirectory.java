@@ -315,6 +315,11 @@ public final class LogDirectory implements DirectoryView {
         return space.free();
     }
 
+    /** Its {@link FileSystem#device} at the last upkeep. Does not block. */
+    public long device() {
+        return space.device();
+    }
+
     /** The share of its disk that was used or reserved at the last upkeep, from 0 to 1. Does not block. */
     public double usedShare() {
         return space.usedShare();

@@ -39,6 +39,7 @@ final class SpaceWatch {
     private volatile boolean low;
     private volatile long free;
     private volatile long total = Long.MAX_VALUE;
+    private volatile long device;
     private volatile long reserve;
 
     /** The value of {@link Flusher#writtenBytes} at which the disk will be full, if nothing else uses or frees space. */
@@ -67,6 +68,7 @@ final class SpaceWatch {
      */
     void check(long minFreeBytes, int logs, boolean recovered) throws IOException {
         total = files.totalSpace(directory);
+        device = files.device(directory);
         reserve = minFreeBytes;
         measure();
         checksUntilRelease = Math.max(0, checksUntilRelease - 1);
@@ -142,6 +144,10 @@ final class SpaceWatch {
     /** Bytes that were free when last looked. */
     long free() {
         return free;
+    }
+
+    long device() {
+        return device;
     }
 
     /** The share of the disk that was used or reserved at the last check; 0 before the first. */

@@ -107,6 +107,11 @@ public interface FileSystem {
         sync.join();
     }
 
+    /** Identifies the disk that holds the path among this machine's disks; 0 where that is unknown. */
+    default long device(Path path) throws IOException {
+        return 0;
+    }
+
     /** Size in bytes of the disk that holds the path, whatever is on it. */
     long totalSpace(Path path) throws IOException;
 

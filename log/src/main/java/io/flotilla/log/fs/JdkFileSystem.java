@@ -227,6 +227,11 @@ public final class JdkFileSystem implements FileSystem {
     }
 
     @Override
+    public long device(Path path) throws IOException {
+        return Platform.IS_WINDOWS ? 0 : (Long) Files.getAttribute(path, "unix:dev");
+    }
+
+    @Override
     public long totalSpace(Path path) throws IOException {
         return known(path, path.toFile().getTotalSpace());
     }

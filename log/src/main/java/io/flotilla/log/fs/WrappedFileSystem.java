@@ -72,6 +72,11 @@ public abstract class WrappedFileSystem implements FileSystem {
     }
 
     @Override
+    public long device(Path path) throws IOException {
+        return files.device(path);
+    }
+
+    @Override
     public long totalSpace(Path path) throws IOException {
         return files.totalSpace(path);
     }

@@ -55,7 +55,7 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
                     .topics(topics(dir));
             DiskLoad load = dir.load();
             if (includeLoad && load != null) {
-                result.isSlow(dir.slow())
+                result.isSlow(dir.slow()).device(dir.device())
                         .bytesPerSecond(load.provenBytesPerSecond())
                         .syncNanos(load.syncNanos())
                         .saturatedPercent((int) (100 * load.saturatedShare()));

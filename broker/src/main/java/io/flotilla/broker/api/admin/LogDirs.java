@@ -26,6 +26,7 @@ public interface LogDirs {
      * @param usableBytes free there, or {@link #UNKNOWN_BYTES}
      * @param load null if it does not work
      * @param slow whether it is much slower than the other brokers' disks
+     * @param device identifies its file system; 0 if that is unknown
      */
     record LogDir(
             ErrorCode error,
@@ -34,7 +35,8 @@ public interface LogDirs {
             long usableBytes,
             List<ReplicaSize> replicas,
             @Nullable DiskLoad load,
-            boolean slow) {
+            boolean slow,
+            long device) {
         /** What the protocol has for a space that is not known. */
         public static final long UNKNOWN_BYTES = -1;
     }

@@ -92,7 +92,7 @@ final class BrokerLogDirs implements LogDirs {
                 directory.isHanging() ? 0 : bytesOrUnknown(directory::freeSpace),
                 sizes,
                 directory.load(),
-                isSlow.test(directory))));
+                isSlow.test(directory), directory.device())));
         directories
                 .broken()
                 .forEach(path -> described.add(new LogDir(
@@ -102,7 +102,7 @@ final class BrokerLogDirs implements LogDirs {
                         LogDir.UNKNOWN_BYTES,
                         List.of(),
                         null,
-                        false)));
+                        false, 0)));
         return described;
     }
 
