@@ -41,7 +41,13 @@ final class Usage {
      * @param replicas their sizes
      * @param futures the bytes copied so far, of the replicas that move here from the broker's other directories
      */
-    record Directory(String path, long device, long totalBytes, long freeBytes, Map<Name, Long> replicas, Map<Name, Long> futures) {
+    record Directory(
+            String path,
+            long device,
+            long totalBytes,
+            long freeBytes,
+            Map<Name, Long> replicas,
+            Map<Name, Long> futures) {
         static Directory of(DescribeLogDirsResponse.LogDir reported) {
             Map<Name, Long> replicas = new HashMap<>();
             Map<Name, Long> futures = new HashMap<>();
@@ -51,7 +57,13 @@ final class Usage {
                             .put(new Name(topic.name(), replica.partitionIndex()), replica.partitionSize());
                 }
             }
-            return new Directory(reported.logDir(), reported.device(), reported.totalBytes(), reported.usableBytes(), replicas, futures);
+            return new Directory(
+                    reported.logDir(),
+                    reported.device(),
+                    reported.totalBytes(),
+                    reported.usableBytes(),
+                    replicas,
+                    futures);
         }
 
         /** Quotas can divide a file system, and then the space differs. */
@@ -61,7 +73,12 @@ final class Usage {
 
         Directory mergedWith(Directory other) {
             return new Directory(
-                    path, device, totalBytes, freeBytes, union(replicas, other.replicas), union(futures, other.futures));
+                    path,
+                    device,
+                    totalBytes,
+                    freeBytes,
+                    union(replicas, other.replicas),
+                    union(futures, other.futures));
         }
 
         private static Map<Name, Long> union(Map<Name, Long> first, Map<Name, Long> second) {

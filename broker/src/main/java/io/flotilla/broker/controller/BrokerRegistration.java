@@ -154,7 +154,8 @@ final class BrokerRegistration {
         for (InternalTopic internal : defaults.internalTopics()) {
             TopicInfo topic = state.topicsByName.get(internal.name());
             if (topic != null && !internal.strictReplication()) {
-                records.addAll(new Reassignments(state).addReplicas(topic, brokers, count -> defaults.internalFactor(internal, count)));
+                records.addAll(new Reassignments(state)
+                        .addReplicas(topic, brokers, count -> defaults.internalFactor(internal, count)));
             }
         }
         return records;

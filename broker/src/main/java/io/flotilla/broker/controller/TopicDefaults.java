@@ -29,9 +29,7 @@ final class TopicDefaults {
 
     int replicationFactor(String topic) {
         return internal(topic)
-                .map(own -> own.strictReplication()
-                        ? own.replicationFactor()
-                        : internalFactor(own, expectedBrokers()))
+                .map(own -> own.strictReplication() ? own.replicationFactor() : internalFactor(own, expectedBrokers()))
                 .orElseGet(this::defaultFactor);
     }
 

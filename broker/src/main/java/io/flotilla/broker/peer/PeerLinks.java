@@ -52,7 +52,12 @@ public final class PeerLinks implements Peers {
         this.metrics = metrics;
         this.logThrottle = new LogThrottle(environment.clock());
         this.reception = new PeerReception(
-                identity, environment.clock(), this::greeted, this::duplicated, this::dialedAddress, environment.network()::maxLanes);
+                identity,
+                environment.clock(),
+                this::greeted,
+                this::duplicated,
+                this::dialedAddress,
+                environment.network()::maxLanes);
         this.relays = new PeerRelays(identity.nodeId(), this, reception);
         this.announcement = new VoterAnnouncement(identity, environment.clock());
         this.home = environment.scheduler().loop(0);
@@ -237,7 +242,8 @@ public final class PeerLinks implements Peers {
     private void greeted(PeerHelloRequest hello) {
         PeerLink link = links.get(hello.nodeId());
         if (link != null) {
-            announcement.addressOf(hello, this::dialedAddress).ifPresent(address -> link.route().announce(address, hello.directories()));
+            announcement.addressOf(hello, this::dialedAddress).ifPresent(address -> link.route()
+                    .announce(address, hello.directories()));
             link.greeted(hello.incarnation());
         }
     }

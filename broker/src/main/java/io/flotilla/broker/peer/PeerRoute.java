@@ -75,7 +75,8 @@ final class PeerRoute {
      * that returns after its replacement has other directories. Returns whether the link must dial again.
      */
     boolean yieldTo(PeerHelloRequest refused) {
-        HostPort home = new HostPort(configuredAddress().getHostString(), configuredAddress().getPort());
+        HostPort home = new HostPort(
+                configuredAddress().getHostString(), configuredAddress().getPort());
         if (!hasMoved()
                 || !home.toString().equals(refused.voterAddress())
                 || Collections.disjoint(announcedDirectories, refused.directories())) {

@@ -50,7 +50,17 @@ class UsageSurveyTest {
                 .mapToObj(index -> new Partition(index, 1, 0, false))
                 .toList();
         LogDir directory = new LogDir(
-                (short) 0, "/data", List.of(new Topic("t", partitions)), DISK_BYTES, freeBytes, false, false, 0, 0, 0, 0);
+                (short) 0,
+                "/data",
+                List.of(new Topic("t", partitions)),
+                DISK_BYTES,
+                freeBytes,
+                false,
+                false,
+                0,
+                0,
+                0,
+                0);
         return CompletableFuture.completedFuture(
                 new TreeMap<>(Map.of(1, new DescribeLogDirsResponse(0, (short) 0, List.of(directory)))));
     }

@@ -55,7 +55,8 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
                     .topics(topics(dir));
             DiskLoad load = dir.load();
             if (includeLoad && load != null) {
-                result.isSlow(dir.slow()).device(dir.device())
+                result.isSlow(dir.slow())
+                        .device(dir.device())
                         .bytesPerSecond(load.provenBytesPerSecond())
                         .syncNanos(load.syncNanos())
                         .saturatedPercent((int) (100 * load.saturatedShare()));

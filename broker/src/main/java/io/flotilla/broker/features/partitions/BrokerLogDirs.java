@@ -92,7 +92,8 @@ final class BrokerLogDirs implements LogDirs {
                 directory.isHanging() ? 0 : bytesOrUnknown(directory::freeSpace),
                 sizes,
                 directory.load(),
-                isSlow.test(directory), directory.device())));
+                isSlow.test(directory),
+                directory.device())));
         directories
                 .broken()
                 .forEach(path -> described.add(new LogDir(
@@ -102,7 +103,8 @@ final class BrokerLogDirs implements LogDirs {
                         LogDir.UNKNOWN_BYTES,
                         List.of(),
                         null,
-                        false, 0)));
+                        false,
+                        0)));
         return described;
     }
 

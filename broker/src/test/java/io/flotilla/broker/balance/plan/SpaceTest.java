@@ -77,6 +77,23 @@ class SpaceTest {
     }
 
     @Test
+    void aReplicaMustFitOneDirectoryAndNotTheirSum() {
+        assertThat(copies(repairInto(85, directory("/a", 84.3, 0, 0), directory("/b", 84.3, 0, 0))))
+                .isZero();
+    }
+
+    @Test
+    void aFullBrokerShedsOnlyItsExcess() {
+        List<BrokerLoad> brokers = brokers(4, 1);
+        brokers.set(0, new BrokerLoad(0, "rack0", ACTIVE, false, List.of(directory("/a", 87.5, 0, 0))));
+        Plan plan = Planner.plan(cluster(brokers, roundRobin(1, 80, 4, GIB)), ROUND);
+
+        assertThat(plan.moves())
+                .filteredOn(move -> move.reason() == Plan.Reason.FREE_SPACE)
+                .hasSize(3);
+    }
+
+    @Test
     void anAddedDiskTakesItsShareOnceTheOldOnePassesTheCeiling() {
         assertThat(localMovesAt(88)).hasSize(4).allMatch(move -> move.path().equals("/new"));
         assertThat(localMovesAt(84)).isEmpty();
