@@ -10,6 +10,7 @@ request
   bytesPerSecond  int64            # create, update: -1 for no limit. 0: no limit, or unchanged
   dryRun          bool
   allowSplitGroups bool tag 0      # promote: also if a group has worked on both clusters
+  newestOffsets   bool tag 1       # fail over: do not rewind groups to their safe offsets
 response
   errorCode       int16
   errorMessage    string? = null

@@ -10,13 +10,19 @@ request
       offset      int64
       metadata    string
       last        bool           # the mirror may open after this round
+      safeOffset  int64 = -1 tag 0   # the mirrors have the output of all input before it; -1 for the offset itself. Since format version 8
+      safeMetadata string tag 1
     promoted      []Position tag 0   # its offsets in promoted topics, which are only compared. Since format version 5
       topicId     uuid
       partition   int32
       offset      int64
     active        bool tag 1     # it has members at the source. Since format version 5
     share         bool tag 9     # create it as a share group, unless it exists. It has no offsets. Since format version 8
+  rewinds         []Rewind tag 0   # a failover: all groups go back to their safe offsets in these mirrors. Since format version 8
+    topicId       uuid
+    logStarts     []int64        # by partition; 0 if unknown
 response
   errorCode       int16
   groupErrors     []int16        # one for each group; NON_EMPTY_GROUP if this cluster uses the group itself
   aheadGroups     []string tag 0 # those that have committed at the source what this cluster no longer copies. Since format version 5
+  rewound         []int32 tag 1  # the partitions of __consumer_offsets whose groups this broker has rewound. Since format version 8

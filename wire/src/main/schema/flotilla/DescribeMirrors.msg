@@ -2,6 +2,7 @@
 api 32081 DescribeMirrors versions 0 flexible 0+ forCommands
 request
   link                string? = null   # null: all
+  withGroups          bool tag 0       # fill the links' groups
 response
   errorCode           int16
   errorMessage        string? = null
@@ -44,9 +45,19 @@ response
         skippedOffsets int64           # the source deleted them before they were copied
         promotedAt    int64 = -1       # the end of the copy, before the abort markers of the promotion
         promotedEpoch int32 = -1       # the source's leader epoch of the offset before that
+        stableOffset  int64 = -1 tag 0 # the last stable offset here
+        logStartOffset int64 = -1 tag 1
     hazards           []Hazard tag 0   # from the coordinating broker: what can give an application a wrong result
       kind            string           # split_group, late_records, late_commits, return_behind, missing_topics, missing_state or missing_settings
       name            string           # of the group or topic, or * for several
       message         string           # names it too, and says what to do
       topics          []string         # of split_group and missing_state: the mirrors whose promotion it fails
     followed          bool tag 1       # a trial is on; without the hazard return_behind, the source is up to date
+    groups            []Group tag 9    # of those that this broker coordinates, the ones that a failover rewinds, or cannot rewind
+      groupId         string
+      usedHere        bool             # so a failover leaves its offsets alone
+      rewinds         []Rewind
+        topic         string
+        partition     int32
+        offset        int64            # the newest copied one
+        safeOffset    int64            # where a failover resumes; -1 if the group has committed here

@@ -16,6 +16,8 @@ data OffsetCommitValue versions 0-4 flexible 4+
   copyRound        int64   4+ tag 10000 ignorable   # the round in which a mirror link wrote it, or 0; not in Kafka. Since format version 4
   handover         int64   4+ = -1 tag 10001 ignorable   # the last offset that a link copied before a client committed here; not in Kafka. Since format version 5
   replaced         int64   4+ = -1 tag 10002 ignorable   # the offset before the seek of a paused group that wrote this one; not in Kafka
+  safeOffset       int64   4+ = -1 tag 10003 ignorable   # of a copied offset: where a failover resumes, if that is earlier; not in Kafka. Since format version 8
+  safeMetadata     string  4+ tag 10004 ignorable   # what the group committed with that offset; not in Kafka. Since format version 8
 
 data GroupMetadataKey versions 0
   group  string

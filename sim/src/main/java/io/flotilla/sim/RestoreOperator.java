@@ -10,18 +10,14 @@ import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimNetwork;
-import io.flotilla.sim.world.SimulationFailure;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
-import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
-import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
-import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.OffsetCommitResponse;
 import io.flotilla.wire.message.ReplicaCodes;
 import java.util.List;
@@ -29,7 +25,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** The steps of the runbooks around a restore of volumes. */
@@ -61,12 +56,6 @@ final class RestoreOperator extends ScriptedCluster {
         configure(ConfigRequests.allBrokers(Map.of("log.cleanup.paused", "false")));
     }
 
-    private void configure(IncrementalAlterConfigsRequest request) {
-        insist(request, IncrementalAlterConfigsResponse.class, response -> response.responses()
-                .get(0)
-                .errorCode());
-    }
-
     /** Offsets from a newer snapshot would skip records, so the group and the queue repeat their work. */
     void rewindConsumers() {
         for (Partition input : Ledger.ENTRIES) {
@@ -81,19 +70,6 @@ final class RestoreOperator extends ScriptedCluster {
                 response -> response.errorCode() != 0
                         ? response.errorCode()
                         : response.responses().get(0).partitions().get(0).errorCode());
-    }
-
-    /** Asks the brokers in turn, until one succeeds. */
-    private <R extends ApiMessage> void insist(ApiMessage request, Class<R> type, ToIntFunction<R> errorOf) {
-        R response = null;
-        for (int attempt = 0; attempt < 10 * Simulation.PATIENCE_SECONDS; attempt++) {
-            response = call(cluster.broker(1 + attempt % cluster.size()), request, type);
-            if (response != null && errorOf.applyAsInt(response) == ErrorCode.NONE.code()) {
-                return;
-            }
-            pass(100);
-        }
-        throw new SimulationFailure("the operator's request keeps failing: " + response, null);
     }
 
     void stop(List<SimBroker> brokers) {

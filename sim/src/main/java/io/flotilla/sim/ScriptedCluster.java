@@ -9,14 +9,18 @@ import io.flotilla.sim.world.SimClient;
 import io.flotilla.sim.world.SimNetwork;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.SimulationFailure;
+import io.flotilla.sim.world.Subnet;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
+import io.flotilla.wire.message.IncrementalAlterConfigsRequest;
+import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +34,13 @@ class ScriptedCluster {
     final SimClient client;
 
     ScriptedCluster(SimNetwork network, SimCluster cluster) {
+        this(network, cluster, Subnet.PRIMARY);
+    }
+
+    ScriptedCluster(SimNetwork network, SimCluster cluster, Subnet subnet) {
         this.world = network.world();
         this.cluster = cluster;
-        this.client = new SimClient("operator", "10.0.1.1", world, network);
+        this.client = new SimClient("operator", "10.0.1.1", subnet, world, network);
     }
 
     /** Starts all brokers, and restarts those that ask for it, until every replica votes. */
@@ -82,6 +90,25 @@ class ScriptedCluster {
         });
         await(answer::isDone, "a request does not end");
         return answer.join();
+    }
+
+    void configure(IncrementalAlterConfigsRequest request) {
+        insist(request, IncrementalAlterConfigsResponse.class, response -> response.responses()
+                .get(0)
+                .errorCode());
+    }
+
+    /** Asks the brokers in turn, until one succeeds. */
+    <R extends ApiMessage> void insist(ApiMessage request, Class<R> type, ToIntFunction<R> errorOf) {
+        R response = null;
+        for (int attempt = 0; attempt < 10 * Simulation.PATIENCE_SECONDS; attempt++) {
+            response = call(cluster.broker(1 + attempt % cluster.size()), request, type);
+            if (response != null && errorOf.applyAsInt(response) == ErrorCode.NONE.code()) {
+                return;
+            }
+            pass(100);
+        }
+        throw new SimulationFailure("the operator's request keeps failing: " + response, null);
     }
 
     void pass(long ms) {

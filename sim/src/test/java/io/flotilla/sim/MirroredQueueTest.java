@@ -166,7 +166,7 @@ class MirroredQueueTest extends MirrorScenario {
 
     private String notices() {
         return STANDBY.stream()
-                .flatMap(broker -> ask(broker, new DescribeMirrorsRequest(null)).links().stream())
+                .flatMap(broker -> ask(broker, new DescribeMirrorsRequest(null, false)).links().stream())
                 .flatMap(link -> link.notices().stream())
                 .map(DescribeMirrorsResponse.Notice::reason)
                 .toList()

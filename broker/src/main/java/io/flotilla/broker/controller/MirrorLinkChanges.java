@@ -21,6 +21,7 @@ import io.flotilla.wire.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -84,7 +85,7 @@ public final class MirrorLinkChanges {
                         request.allowSplitGroups(),
                         action == MirrorAction.HOLD_PROMOTION);
             case CANCEL -> cancel(select(name, selected));
-            case FAILOVER -> move(select(name, selected), MirrorStage.OPENING, false, false);
+            case FAILOVER -> failOver(name, select(name, selected));
             case CREATE, UPDATE -> throw new IllegalArgumentException(action + " needs the source's answers");
         });
     }
@@ -230,6 +231,21 @@ public final class MirrorLinkChanges {
                 MirrorStage.DRAINING,
                 allowSplitGroups && state.features.allows(FormatGate.SPLIT_MIRROR_GROUPS),
                 hold);
+    }
+
+    private List<String> failOver(String name, List<MirrorTopic> topics) {
+        MirrorLink link = state.mirrors.link(name);
+        if (link != null && link.groups() != null) {
+            if (!state.features.allows(FormatGate.SAFE_MIRROR_OFFSETS)) {
+                warnings.add(
+                        "Groups keep their newest offsets, so they skip the input whose output was not copied. A failover rewinds them from format version "
+                                + FormatGate.SAFE_MIRROR_OFFSETS.since() + " on");
+            } else if (!Set.copyOf(topics).containsAll(unpromoted(name))) {
+                warnings.add(
+                        "Groups are rewound only in the selected topics; fail over an application's input together with its output");
+            }
+        }
+        return move(topics, MirrorStage.OPENING, false, false);
     }
 
     private List<String> move(List<MirrorTopic> topics, MirrorStage stage, boolean allowSplitGroups, boolean hold) {

@@ -9,6 +9,7 @@ import io.flotilla.broker.group.classic.GroupSettings;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
+import io.flotilla.broker.group.offsets.SafeOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -78,24 +79,34 @@ final class CopiedOffsets {
                 continue;
             }
             CommittedOffset stored = group == null ? null : group.offsets.get(topic.name(), each.partition());
-            if (stored != null && stored.topicId().equals(topic.id()) && stored.copyRound() > round) {
+            boolean known = stored != null && stored.topicId().equals(topic.id());
+            SafeOffset before =
+                    group != null && known ? group.offsets.safeOffset(topic.name(), each.partition()) : null;
+            SafeOffset safe = safeOffset(each, before);
+            if (stored != null && known && stored.copyRound() > round) {
                 result = ErrorCode.STALE_CONTROLLER_EPOCH;
-            } else if (each.last() || !isCurrent(stored, each)) {
-                // Without an epoch: the source's would make consumers wait for ever for one that high.
-                CommittedOffset offset = new CommittedOffset(
-                        each.offset(),
-                        -1,
-                        each.metadata(),
-                        clock.millis(),
-                        CommittedOffset.NO_EXPIRY,
-                        topic.id(),
-                        round,
-                        0,
-                        0);
-                records.add(GroupRecords.offset(source.groupId(), topic.name(), each.partition(), offset));
+            } else if (each.last() || !isCurrent(stored, each) || !safe.equals(before)) {
+                CommittedOffset offset = copyOf(topic.id(), each.offset(), each.metadata(), round);
+                records.add(GroupRecords.copiedOffset(source.groupId(), topic.name(), each.partition(), offset, safe));
             }
         }
         return Outcome.ofMany(records, result);
+    }
+
+    /** What was safe stays safe, also if a round could not read the group, or a new metadata leader knows no safe offset yet. */
+    private static SafeOffset safeOffset(CopyGroupOffsetsRequest.Offset source, @Nullable SafeOffset stored) {
+        SafeOffset safe = stored != null && stored.offset() >= source.safeOffset()
+                ? stored
+                : new SafeOffset(source.safeOffset(), source.safeMetadata());
+        return source.safeOffset() == SafeOffset.SAME || safe.offset() >= source.offset()
+                ? new SafeOffset(source.offset(), source.metadata())
+                : safe;
+    }
+
+    /** Has no leader epoch: the source's would make consumers wait for ever for one that high. */
+    CommittedOffset copyOf(UUID topicId, long offset, String metadata, long round) {
+        return new CommittedOffset(
+                offset, -1, metadata, clock.millis(), CommittedOffset.NO_EXPIRY, topicId, round, 0, 0);
     }
 
     /** Returns the {@linkplain CommittedOffset#handover handover} to store with a client's commit. */

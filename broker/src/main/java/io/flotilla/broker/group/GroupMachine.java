@@ -29,6 +29,7 @@ import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
 import io.flotilla.broker.group.offsets.PendingOffsets;
+import io.flotilla.broker.group.offsets.SafeOffset;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.internaltopic.CoordinatorMachine;
 import io.flotilla.broker.security.Principal;
@@ -215,6 +216,11 @@ public final class GroupMachine implements CoordinatorMachine {
     /** Stores the offsets that a mirror link read at its source; answers NON_EMPTY_GROUP if this cluster uses the group itself. */
     public Outcome<ErrorCode> copyOffsets(long round, CopyGroupOffsetsRequest.Group source) {
         return copied.copy(round, source);
+    }
+
+    /** Returns what a failover does with the offsets of {@link #copyOffsets}. */
+    public FailoverRewinds failoverRewinds() {
+        return new FailoverRewinds(groups, copied);
     }
 
     /** Whether a group has made progress at a link's source that {@link #copyOffsets} no longer takes. */
@@ -423,6 +429,11 @@ public final class GroupMachine implements CoordinatorMachine {
             if (stored.replaced() != LiveSeek.NONE) {
                 OffsetTable table = ids.classicGroup(key.group()).offsets;
                 account.add(key.group(), table.markSeek(key.topic(), key.partition(), stored.replaced()));
+            }
+            if (stored.safeOffset() != SafeOffset.SAME) {
+                OffsetTable table = ids.classicGroup(key.group()).offsets;
+                SafeOffset safe = new SafeOffset(stored.safeOffset(), stored.safeMetadata());
+                account.add(key.group(), table.putSafeOffset(key.topic(), key.partition(), safe));
             }
             return;
         }

@@ -1,5 +1,6 @@
 package io.flotilla.broker.mirror;
 
+import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -46,11 +47,15 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
     @Override
     public CompletableFuture<DescribeMirrorsResponse> handle(RequestContext context, DescribeMirrorsRequest request) {
         MetadataImage image = metadata.image();
-        return partitions.describe().thenApply(led -> describe(image, request.link(), led));
+        return partitions
+                .describe()
+                .thenCompose(led -> describe(image, request, led))
+                .thenApply(described ->
+                        DescribeMirrorsResponse.builder().links(described).build());
     }
 
-    private DescribeMirrorsResponse describe(
-            MetadataImage image, @Nullable String wanted, Map<PartitionId, Partition> led) {
+    private CompletableFuture<List<Link>> describe(
+            MetadataImage image, DescribeMirrorsRequest request, Map<PartitionId, Partition> led) {
         SortedMap<String, List<Topic>> topics = new TreeMap<>();
         image.mirrors().links().keySet().forEach(name -> topics.put(name, new ArrayList<>()));
         for (MirrorTopic mirror : image.mirrors().topics().values()) {
@@ -59,24 +64,28 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
                 topics.computeIfAbsent(mirror.link(), name -> new ArrayList<>()).add(topic(topic.name(), mirror, led));
             }
         }
-        List<Link> described = new ArrayList<>();
+        List<CompletableFuture<Link>> described = new ArrayList<>();
         topics.forEach((name, ofLink) -> {
-            if (wanted == null || wanted.equals(name)) {
+            if (request.link() == null || request.link().equals(name)) {
                 ofLink.sort(Comparator.comparing(Topic::name));
-                described.add(link(name, image.mirrors().link(name), ofLink));
+                Link.Builder link = link(name, image.mirrors().link(name), ofLink);
+                described.add(
+                        request.withGroups()
+                                ? links.rewinds(name)
+                                        .thenApply(groups -> link.groups(groups).build())
+                                : CompletableFuture.completedFuture(link.build()));
             }
         });
-        return DescribeMirrorsResponse.builder().links(described).build();
+        return Futures.all(described);
     }
 
-    private Link link(String name, @Nullable MirrorLink link, List<Topic> topics) {
+    private Link.Builder link(String name, @Nullable MirrorLink link, List<Topic> topics) {
         Link.Builder described = Link.builder().name(name).topics(topics);
         if (link == null) {
             return described
                     .deleted(true)
                     .sourceClusterId(topics.get(0).sourceClusterId())
-                    .bytesPerSecond(MirrorLink.UNLIMITED)
-                    .build();
+                    .bytesPerSecond(MirrorLink.UNLIMITED);
         }
         LinkReports.Report report = links.report(name);
         if (report != null) {
@@ -95,8 +104,7 @@ public final class DescribeMirrorsHandler implements Handler<DescribeMirrorsRequ
                 .acls(link.acls())
                 .bytesPerSecond(link.bytesPerSecond())
                 .paused(link.paused())
-                .followed(link.trial() != null)
-                .build();
+                .followed(link.trial() != null);
     }
 
     private static Topic topic(String name, MirrorTopic mirror, Map<PartitionId, Partition> led) {

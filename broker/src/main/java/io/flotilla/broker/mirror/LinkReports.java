@@ -2,6 +2,7 @@ package io.flotilla.broker.mirror;
 
 import io.flotilla.wire.message.DescribeMirrorsResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What the broker that follows a link's topics, groups and ACLs knows of it. Any thread. */
@@ -12,6 +13,9 @@ public interface LinkReports {
     /** Returns null unless this broker coordinates the link. */
     @Nullable
     Report report(String link);
+
+    /** Returns the groups of this broker's coordinators that a failover of the link rewinds, or cannot rewind. Never fails. */
+    CompletableFuture<List<DescribeMirrorsResponse.Group>> rewinds(String link);
 
     /**
      * The link-level fields of DescribeMirrors.

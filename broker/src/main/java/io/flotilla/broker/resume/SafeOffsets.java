@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Tracks from where one coordinator's groups can resume after a restore without skipping work. An application writes its output before
- * it commits, so an offset is safe once the store has every record that existed after the commit. Not thread-safe.
+ * Tracks from where groups can resume after a restore or failover without skipping work. An application writes its output before
+ * it commits, so an offset is safe once the backup or standby has every record that existed after the commit. Not thread-safe.
  */
 public final class SafeOffsets {
     /** Covers the usual lag of tiered topics. With a longer lag, the safe offsets advance in larger steps. */
@@ -54,6 +54,11 @@ public final class SafeOffsets {
         }
         committed.forEach(this::followRewind);
         return committed.stream().map(this::withRewind).toList();
+    }
+
+    /** Returns the records that keep the safe offsets from advancing, if they have done so for more than one call of {@link #advance}. */
+    public UnsavedRecords overdue() {
+        return waiting.size() > 1 ? waiting.get(0).unsaved() : UnsavedRecords.NONE;
     }
 
     private void accept(List<Offset> offsets) {

@@ -5,14 +5,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What the object store lacks of the records that the whole cluster had committed at some moment. Immutable.
+ * What a backup or standby lacks of the records that the whole cluster had committed at some moment. Immutable.
  *
  * @param ranges none is empty
  */
 public record UnsavedRecords(Map<PartitionId, Range> ranges) {
     public static final UnsavedRecords NONE = new UnsavedRecords(Map.of());
 
-    /** The offsets from where a restore would end, up to the high watermark. */
+    /** The offsets from where a restore or failover would end, up to the high watermark. */
     public record Range(long from, long to) {
         /** Of a partition whose leader did not answer. A later answer bounds it. */
         public static final Range UNKNOWN = new Range(0, Long.MAX_VALUE);

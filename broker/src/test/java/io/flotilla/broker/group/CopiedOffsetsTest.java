@@ -50,6 +50,69 @@ class CopiedOffsetsTest {
     }
 
     @Test
+    void aFailoverResumesAtTheLatestSafeOffsetWithItsMetadataAndFencesEarlierRounds() {
+        copyUnsafe(10, 20, 8);
+        copyUnsafe(11, 30, 0); // A new metadata leader knows no safe offset.
+        bed.failOver();
+        assertThat(stored().offset()).isEqualTo(30);
+
+        rewind(20, 0);
+        bed.failOver();
+        copyUnsafe(12, 40, 9);
+
+        assertThat(stored().offset()).isEqualTo(8);
+        assertThat(stored().metadata()).isEqualTo("at 8");
+    }
+
+    @Test
+    void aFailoverKeepsASafeOffsetAndStillFencesEarlierRounds() {
+        rewind(20, 0);
+        copyUnsafe(12, 40, 0);
+
+        assertThat(stored().offset()).isEqualTo(5);
+    }
+
+    @Test
+    void anUnchangedOffsetBecomesSafeOnceItsOutputIsCopied() {
+        copyUnsafe(10, 20, 8);
+        copyUnsafe(11, 20, -1);
+        rewind(20, 0);
+
+        assertThat(stored().offset()).isEqualTo(20);
+    }
+
+    @Test
+    void aGroupWithoutASafeOffsetResumesAtTheLogStart() {
+        bed.delete();
+        copyUnsafe(10, 20, 0);
+        rewind(20, 3);
+
+        assertThat(stored().offset()).isEqualTo(3);
+    }
+
+    @Test
+    void aFailoverLeavesAGroupThatIsUsedHereAlone() {
+        copyUnsafe(10, 20, 8);
+        bed.stabilize(bed.client("orders"));
+        rewind(20, 0);
+
+        assertThat(stored().offset()).isEqualTo(20);
+    }
+
+    private void copyUnsafe(long round, long offset, long safe) {
+        var copied = new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "at " + offset, false, safe, "at " + safe);
+        var group = CopyGroupOffsetsRequest.Group.builder()
+                .groupId(GroupBed.GROUP)
+                .offsets(List.of(copied))
+                .build();
+        bed.ask(machine -> machine.copyOffsets(round, group));
+    }
+
+    private void rewind(long round, long logStart) {
+        bed.ask(machine -> machine.failoverRewinds().rewind(GroupBed.GROUP, round, Map.of(ID, List.of(logStart))));
+    }
+
+    @Test
     void aGroupThatCommittedHereIsNotRewoundAfterAFailover() {
         commit(20);
         bed.failOver();
@@ -162,7 +225,7 @@ class CopiedOffsetsTest {
     private static CopyGroupOffsetsRequest.Group atSource(long offset, boolean last) {
         return new CopyGroupOffsetsRequest.Group(
                 GroupBed.GROUP,
-                List.of(new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "", last)),
+                List.of(new CopyGroupOffsetsRequest.Offset(ID, 0, offset, "", last, -1, "")),
                 List.of(),
                 false,
                 false);

@@ -41,8 +41,13 @@ final class FailoverCommand implements Callable<Integer> {
     @Option(names = "--topics", paramLabel = "REGEX", description = "Only the mirrors whose whole name matches.")
     private @Nullable String topics;
 
-    @Option(names = "--yes", description = "Do it. Without this, only show what may be lost.")
+    @Option(names = "--yes", description = "Do it. Without this, only show what it would lose and repeat.")
     private boolean yes;
+
+    @Option(
+            names = "--newest-offsets",
+            description = "Do not rewind groups. They skip the input whose output was not copied.")
+    private boolean newestOffsets;
 
     @Option(
             names = "--timeout-ms",
@@ -58,17 +63,18 @@ final class FailoverCommand implements Callable<Integer> {
         try (KafkaClient client = cluster.connect()) {
             Mirrors mirrors = new Mirrors(client);
             Selection selection = Selection.ofTopics(topics);
-            AlterMirrorResponse plan = mirrors.alter(name, Action.FAIL_OVER, selection, true);
+            Action action = newestOffsets ? Action.FAIL_OVER_WITH_NEWEST_OFFSETS : Action.FAIL_OVER;
+            AlterMirrorResponse plan = mirrors.alter(name, action, selection, true);
             MirrorCommand.warn(spec, plan);
             // Read first: the failover ends the open transactions, and the leaders forget the source.
-            MirrorStatus before = mirrors.status();
+            MirrorStatus before = mirrors.statusWithGroups();
             List<String> planned = before.unpromoted(plan.topics());
             if (planned.isEmpty()) {
                 out.println("These topics are promoted already.");
                 return 0;
             }
             new StatusFormat(out, System.currentTimeMillis())
-                    .printRisk(before.link(name).only(planned));
+                    .printRisk(before.link(name).only(planned), !newestOffsets);
             cluster.confirmation(client)
                     .warn(Preview.of("The records that link " + name + " has not copied stay missing in "
                             + StatusFormat.some(planned) + "."));
@@ -77,7 +83,7 @@ final class FailoverCommand implements Callable<Integer> {
                 return 0;
             }
             List<String> covered = before.unpromoted(
-                    mirrors.alter(name, Action.FAIL_OVER, selection, false).topics());
+                    mirrors.alter(name, action, selection, false).topics());
             String afterwards = "The failover goes on: each partition opens once it has a leader.";
             new PromotionWait(mirrors, name, covered, afterwards, link -> {})
                     .await(spec.commandLine(), Duration.ofMillis(timeoutMs));

@@ -12,6 +12,7 @@ import io.flotilla.client.mirror.Mirrors.Selection;
 import io.flotilla.wire.message.AlterMirrorResponse;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,17 +53,19 @@ public final class MirrorCommand implements Runnable {
 
     @Command(name = "list", description = "List the links.")
     void list(@Mixin BootstrapOption cluster, @Option(names = "--json", description = Json.HELP) boolean json) {
-        StatusFormat.listing(read(cluster).links()).print(out(), json);
+        StatusFormat.listing(read(cluster, Mirrors::status).links()).print(out(), json);
     }
 
-    @Command(name = "status", description = "Show each mirror topic's state and lag, and what a link cannot copy.")
+    @Command(
+            name = "status",
+            description = "Show each mirror topic's state and lag, and what a failover would cost now.")
     void status(
             @Mixin BootstrapOption cluster,
             @Parameters(paramLabel = "NAME", arity = "0..1", description = "The link (default: all).") @Nullable
                     String name,
             @Option(names = "--partitions", description = "Show each partition.") boolean partitions,
             @Option(names = "--json", description = "Print JSON, with every partition.") boolean json) {
-        MirrorStatus status = read(cluster);
+        MirrorStatus status = read(cluster, Mirrors::statusWithGroups);
         List<MirrorLink> links = name == null ? status.links() : List.of(status.link(name));
         if (json) {
             out().println(Json.of(StatusJson.of(links, status.missingBrokers())));
@@ -71,9 +74,9 @@ public final class MirrorCommand implements Runnable {
         }
     }
 
-    private MirrorStatus read(BootstrapOption cluster) {
+    private MirrorStatus read(BootstrapOption cluster, Function<Mirrors, MirrorStatus> question) {
         try (KafkaClient client = cluster.connect()) {
-            return new Mirrors(client).status();
+            return question.apply(new Mirrors(client));
         }
     }
 

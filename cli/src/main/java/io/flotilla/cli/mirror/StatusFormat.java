@@ -3,6 +3,7 @@ package io.flotilla.cli.mirror;
 import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Amounts;
+import io.flotilla.client.mirror.FailoverCost;
 import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorState;
 import io.flotilla.client.mirror.MirrorTopic;
@@ -64,13 +65,50 @@ record StatusFormat(PrintWriter out, long nowMs) {
                 .map(topic -> "Lost: the source deleted %s of %s before they were copied"
                         .formatted(Amounts.count(topic.skippedOffsets(), "offset"), topic.name()))
                 .toList());
-        limited(link.warnings().stream().map(warning -> "Warning: " + warning).toList());
         limited(link.waits().stream()
                 .map(wait -> "Promotion of %s: %s".formatted(wait.name(), wait.reason()))
                 .toList());
+        printCost(link, true);
+    }
+
+    /** Prints what a failover would lose and repeat, and what applications would miss afterwards. */
+    private void printCost(MirrorLink link, boolean rewinds) {
+        FailoverCost cost = FailoverCost.of(link);
+        if (!cost.mirrors().isEmpty()) {
+            line("A failover now loses at least %s%s, and aborts %s."
+                    .formatted(
+                            Amounts.count(cost.knownLost(), "record"),
+                            cost.lost() == null ? " (the lag of some mirrors is unknown)" : "",
+                            Amounts.count(cost.abortedTransactions(), "open transaction")));
+            if (link.groupPattern() != null) {
+                line("Groups repeat what they have read since their offsets were last copied, %s."
+                        .formatted(link.lastSyncMs() == null ? "at an unknown time" : ago(link.lastSyncMs())));
+            }
+            limited(cost.groups().stream()
+                    .map(group -> describe(group, rewinds))
+                    .toList());
+            if (!cost.groupsInUse().isEmpty()) {
+                line(
+                        "These groups are in use here and keep their offsets, so they skip input whose output was not copied: "
+                                + some(cost.groupsInUse()));
+            }
+        }
+        limited(link.warnings().stream().map(warning -> "Warning: " + warning).toList());
         limited(link.omissions().stream()
                 .map(notice -> "Not copied: %s %s: %s".formatted(notice.kind(), notice.name(), notice.reason()))
                 .toList());
+    }
+
+    private static String describe(FailoverCost.GroupCost cost, boolean rewinds) {
+        if (!rewinds) {
+            return "Group %s skips up to %s whose output may be missing."
+                    .formatted(cost.group(), Amounts.count(cost.repeated() + cost.deleted(), "record"));
+        }
+        return "Group %s also repeats %s whose output may be missing."
+                        .formatted(cost.group(), Amounts.count(cost.repeated(), "record"))
+                + (cost.deleted() == 0
+                        ? ""
+                        : " It cannot repeat " + cost.deleted() + " more, which the mirrors no longer have.");
     }
 
     private void printSettings(MirrorLink link) {
@@ -131,8 +169,8 @@ record StatusFormat(PrintWriter out, long nowMs) {
                 .toList();
     }
 
-    /** Prints what a failover would lose. */
-    void printRisk(MirrorLink link) {
+    /** Prints what a failover would cost, with or without rewinding groups. */
+    void printRisk(MirrorLink link, boolean rewinds) {
         Listing listing = new Listing("topic", "state", "lastKnownLag", "measured", "openTransactions");
         for (MirrorTopic topic : link.topics()) {
             Long lag = topic.lag();
@@ -146,15 +184,11 @@ record StatusFormat(PrintWriter out, long nowMs) {
         listing.print(out, false);
         line("These topics will lack the lag, and all that the source accepted after it was measured.");
         line("Open transactions are aborted. A transaction may end committed in one partition and aborted in another.");
-        if (link.groupPattern() != null) {
-            line("Group offsets were last copied %s; consumers may read records again."
-                    .formatted(link.lastSyncMs() == null ? "at an unknown time" : ago(link.lastSyncMs())));
-        }
         if (link.lastSyncMs() == null) {
             line(
                     "The metadata leader has not reached the source, so it cannot name split groups or missing topics and settings.");
         }
-        limited(link.warnings().stream().map(warning -> "Warning: " + warning).toList());
+        printCost(link, rewinds);
     }
 
     private @Nullable String ago(@Nullable Long thenMs) {

@@ -1,6 +1,7 @@
 package io.flotilla.cli.mirror;
 
 import io.flotilla.cli.output.Json;
+import io.flotilla.client.mirror.FailoverCost;
 import io.flotilla.client.mirror.MirrorLink;
 import io.flotilla.client.mirror.MirrorPartition;
 import io.flotilla.client.mirror.MirrorTopic;
@@ -49,8 +50,23 @@ final class StatusJson {
                 notices,
                 "hazards",
                 hazards,
+                "failover",
+                failover(FailoverCost.of(link)),
                 "topics",
                 link.topics().stream().map(StatusJson::topic).toList());
+    }
+
+    private static Map<String, Object> failover(FailoverCost cost) {
+        List<Map<String, Object>> groups = cost.groups().stream()
+                .map(each -> Json.object(
+                        "group", each.group(), "repeatedRecords", each.repeated(), "deletedRecords", each.deleted()))
+                .toList();
+        return Json.object(
+                "lostRecords", cost.lost(),
+                "repeatedRecords", cost.repeated(),
+                "abortedTransactions", cost.abortedTransactions(),
+                "groups", groups,
+                "groupsInUse", cost.groupsInUse());
     }
 
     private static Map<String, Object> topic(MirrorTopic topic) {

@@ -48,9 +48,9 @@ class MirrorCommandTest extends CommandFixture {
 
         assertThat(kafka.requests(AlterMirrorRequest.class))
                 .containsExactly(
-                        new AlterMirrorRequest("old", (byte) 0, "o.*", ".*", (byte) 1, 2 << 20, false, false),
-                        new AlterMirrorRequest("old", (byte) 1, null, null, (byte) 0, 0, false, false),
-                        new AlterMirrorRequest("old", (byte) 1, null, null, (byte) -1, -1, false, false));
+                        new AlterMirrorRequest("old", (byte) 0, "o.*", ".*", (byte) 1, 2 << 20, false, false, false),
+                        new AlterMirrorRequest("old", (byte) 1, null, null, (byte) 0, 0, false, false, false),
+                        new AlterMirrorRequest("old", (byte) 1, null, null, (byte) -1, -1, false, false, false));
     }
 
     @Test
@@ -90,6 +90,7 @@ class MirrorCommandTest extends CommandFixture {
                 TOPIC   STAGE      STATE    PARTITIONS  COPIED  LAG  BEHIND  SOURCE SEEN
                 orders  mirroring  copying  2           25%     75   42 s    -
                 Lost: the source deleted 3 offsets of orders before they were copied
+                A failover now loses at least 75 records, and aborts 0 open transactions.
                 Not copied: group a\\nProblem: forged: it has local members
                 """);
     }

@@ -18,6 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +52,7 @@ class MovingGroupsTest {
         there = OneBroker.start(dir.resolve("there"), "PLAINTEXT", properties);
         properties.remove("schema.registry.listener");
         Path file = Files.writeString(dir.resolve("old.properties"), "bootstrap.servers=" + there.address());
-        List.of("a", "b", "c", "d", "e", "f", "g", "h")
+        List.of("a", "b", "c", "d", "e", "f", "g", "h", "skip", "rewind", "busy")
                 .forEach(link -> properties.put("mirror.link." + link + ".client.config", file.toString()));
         // The smallest pool, which a single fetch fills.
         properties.put("memory.mirrors.max.bytes", "1048576");
@@ -193,6 +198,69 @@ class MovingGroupsTest {
         run(0, there, "group delete h-app");
         run(0, there, "mirror promote back --yes");
         assertThat(run(0, there, "group describe h-app")).containsPattern("h-in +0 +3 ");
+    }
+
+    @Test
+    void aFailoverRewindsAGroupWhoseOutputIsMissingAndTheStatusSaysSo() {
+        loseOutput("rewind");
+        String cost = "Group rewind-app also repeats 2 records";
+        await("mirror status rewind", "(?s)" + cost + ".*safe offsets wait for .* in rewind-out-0");
+        assertThat(run(0, here, "mirror status rewind --json")).containsPattern("\"repeatedRecords\" ?: ?2");
+        assertThat(run(0, here, "mirror failover rewind --topics rewind-out"))
+                .contains("rewound only in the selected topics")
+                .doesNotContain(cost);
+        assertThat(run(0, here, "mirror failover rewind")).contains(cost);
+        assertThat(run(0, here, "group describe rewind-app")).containsPattern("rewind-in +0 +3 ");
+
+        run(0, here, "mirror failover rewind --yes");
+
+        assertThat(run(0, here, "group describe rewind-app")).containsPattern("rewind-in +0 +1 ");
+        run(0, here, "mirror delete rewind");
+    }
+
+    @Test
+    void aFailoverWithTheNewestOffsetsSaysWhatGroupsSkip() {
+        loseOutput("skip");
+
+        assertThat(run(0, here, "mirror failover skip --newest-offsets --yes"))
+                .contains("Group skip-app skips up to 2 records");
+        assertThat(run(0, here, "group describe skip-app")).containsPattern("skip-in +0 +3 ");
+    }
+
+    @Test
+    @SuppressWarnings("removal") // only a consumer can make the group's metadata otherwise
+    void aLinkCopiesTheCommittedOffsetWhileATransactionHasALaterOnePending() {
+        mirror("busy");
+        run(0, here, "mirror pause busy");
+        Map<String, Object> settings = Map.of("bootstrap.servers", there.address(), "transactional.id", "busy");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            TopicPartition input = new TopicPartition("busy-in", 0);
+            ConsumerGroupMetadata group = new ConsumerGroupMetadata("busy-app");
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(Map.of(input, new OffsetAndMetadata(2)), group);
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(Map.of(input, new OffsetAndMetadata(3)), group);
+
+            run(0, here, "mirror resume busy");
+            await("group describe busy-app", "busy-in +0 +2 ");
+            run(0, here, "mirror promote busy --yes --no-wait");
+            await("mirror status busy", "a transaction may still change those of group busy-app");
+            producer.commitTransaction();
+        }
+        run(0, here, "mirror promote busy --yes");
+        assertThat(run(0, here, "group describe busy-app")).containsPattern("busy-in +0 +3 ");
+    }
+
+    /** The group goes from offset 1 to 3, and writes to a topic whose mirror has stopped. */
+    private static void loseOutput(String link) {
+        mirror(link);
+        await("mirror status " + link + " --json", "\"repeatedRecords\" ?: ?0");
+        run(0, there, "topic delete " + link + "-out");
+        create(link + "-out");
+        commit(there, link, 3);
+        await("group describe " + link + "-app", link + "-in +0 +3 ");
     }
 
     private static void mirror(String link) {

@@ -70,7 +70,7 @@ final class BrokerReport {
         memoryProblems = ask(DescribeMemoryRequest.builder().build())
                 .map(DescribeMemoryResponse::problems)
                 .orElse(List.of());
-        mirrors = ask(new DescribeMirrorsRequest(null))
+        mirrors = ask(new DescribeMirrorsRequest(null, false))
                 .map(DescribeMirrorsResponse::links)
                 .orElse(List.of());
         storeProblem = ask(new DescribeRemoteRequest(List.of()))

@@ -1,6 +1,7 @@
 package io.flotilla.client.mirror;
 
 import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.message.DescribeMirrorsResponse.Group;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Hazard;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Notice;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param notices its {@link #waits} and {@link #omissions}
  * @param hazards what can give an application a wrong result
  * @param topics by name
+ * @param groups by id, those that a failover rewinds or cannot rewind; see {@link Mirrors#statusWithGroups}
  */
 public record MirrorLink(
         String name,
@@ -44,7 +46,8 @@ public record MirrorLink(
         int copiedGroups,
         List<Notice> notices,
         List<Hazard> hazards,
-        List<MirrorTopic> topics) {
+        List<MirrorTopic> topics,
+        List<Group> groups) {
     private static final String RETURN_BEHIND = "return_behind";
     private static final String NO_LEADER = "no leader has reported; `flotilla partition explain TOPIC-N` says why";
 
@@ -183,6 +186,7 @@ public record MirrorLink(
                 copiedGroups,
                 notices,
                 hazards,
-                topics.stream().filter(topic -> wanted.contains(topic.name())).toList());
+                topics.stream().filter(topic -> wanted.contains(topic.name())).toList(),
+                groups);
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param sourceEnd the source's high watermark at {@code sourceSeenMs}, in milliseconds since 1970
  * @param lagMs about the age of the oldest missing record
  * @param skippedOffsets those that the source deleted before they were copied
+ * @param logStartOffset the first offset that the mirror still has
  */
 public record MirrorPartition(
         TopicPartition id,
@@ -26,10 +27,11 @@ public record MirrorPartition(
         @Nullable Long sourceSeenMs,
         @Nullable Long lagMs,
         int openTransactions,
-        long skippedOffsets) {
+        long skippedOffsets,
+        @Nullable Long logStartOffset) {
 
     static MirrorPartition unreported(TopicPartition id, MirrorState state) {
-        return new MirrorPartition(id, state, null, null, null, null, null, null, null, 0, 0);
+        return new MirrorPartition(id, state, null, null, null, null, null, null, null, 0, 0, null);
     }
 
     static MirrorPartition of(TopicPartition id, DescribeMirrorsResponse.Partition report) {
@@ -44,7 +46,8 @@ public record MirrorPartition(
                 known(report.sourceSeenMs()),
                 known(report.lagMs()),
                 report.openTransactions(),
-                report.skippedOffsets());
+                report.skippedOffsets(),
+                known(report.logStartOffset()));
     }
 
     private static MirrorState state(DescribeMirrorsResponse.Partition report) {

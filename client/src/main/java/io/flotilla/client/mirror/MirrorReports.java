@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.flotilla.client.TopicPartition;
+import io.flotilla.wire.message.DescribeMirrorsResponse.Group;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Link;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Partition;
 import io.flotilla.wire.message.DescribeMirrorsResponse.Topic;
@@ -46,6 +47,8 @@ public final class MirrorReports {
                 .stream()
                 .map(this::topic)
                 .toList();
+        Map<String, Group> groups = new TreeMap<>();
+        reports.forEach(report -> report.groups().forEach(group -> groups.put(group.groupId(), group)));
         return new MirrorLink(
                 best.name(),
                 best.sourceClusterId(),
@@ -62,7 +65,8 @@ public final class MirrorReports {
                 best.copiedGroups(),
                 best.notices(),
                 best.hazards(),
-                topics);
+                topics,
+                List.copyOf(groups.values()));
     }
 
     private MirrorTopic topic(List<Topic> reports) {

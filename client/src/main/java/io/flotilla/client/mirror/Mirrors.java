@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Changes and describes mirror links. Methods throw {@link ClientException} when they fail. For one thread. */
 public final class Mirrors {
     private static final String FORMAT_FEATURE = "flotilla.version";
-    private static final DescribeMirrorsRequest ALL_LINKS = new DescribeMirrorsRequest(null);
+    private static final DescribeMirrorsRequest ALL_LINKS = new DescribeMirrorsRequest(null, false);
     private static final ApiVersionsRequest VERSIONS = ApiVersionsRequest.builder()
             .clientSoftwareName("flotilla")
             .clientSoftwareVersion("1")
@@ -47,6 +47,8 @@ public final class Mirrors {
         PROMOTE_WITH_SPLIT_GROUPS(5, "promoting the topics of"),
         CANCEL_PROMOTION(6, "cancelling the promotion of"),
         FAIL_OVER(7, "failing over the topics of"),
+        /** Fails over without rewinding groups to their safe offsets. */
+        FAIL_OVER_WITH_NEWEST_OFFSETS(7, "failing over the topics of"),
         /** Starts a promotion, but opens no topic before {@link #PROMOTE}. */
         HOLD_PROMOTION(8, "holding the promotion of"),
         /** Stops the warnings about the way back to Kafka. */
@@ -95,7 +97,8 @@ public final class Mirrors {
                 (byte) (selection.acls() == null ? -1 : selection.acls() ? 1 : 0),
                 selection.bytesPerSecond() == null ? 0 : selection.bytesPerSecond(),
                 dryRun,
-                action == Action.PROMOTE_WITH_SPLIT_GROUPS);
+                action == Action.PROMOTE_WITH_SPLIT_GROUPS,
+                action == Action.FAIL_OVER_WITH_NEWEST_OFFSETS);
         return client.retrying(() -> {
             AlterMirrorResponse response = client.call(request);
             client.check(
@@ -109,9 +112,18 @@ public final class Mirrors {
 
     /** Asks every broker once. Fails if none answers. */
     public MirrorStatus status() {
+        return status(ALL_LINKS);
+    }
+
+    /** Like {@link #status}, with the groups that {@link FailoverCost} needs. Each broker reads all its groups for that. */
+    public MirrorStatus statusWithGroups() {
+        return status(new DescribeMirrorsRequest(null, true));
+    }
+
+    private MirrorStatus status(DescribeMirrorsRequest request) {
         requireSupport();
         BrokerSurvey<List<DescribeMirrorsResponse.Link>> survey =
-                client.brokers().askAll(probe -> links(probe.ask(ALL_LINKS)));
+                client.brokers().askAll(probe -> links(probe.ask(request)));
         if (survey.answers().isEmpty()) {
             survey.requireAll();
         }

@@ -236,7 +236,7 @@ class MirrorLinkTest {
 
     private static DescribeMirrorsResponse.Link status() {
         try (KafkaClient client = KafkaClient.connect(TARGET, 30_000)) {
-            return client.call(new DescribeMirrorsRequest("old"), DescribeMirrorsResponse.class)
+            return client.call(new DescribeMirrorsRequest("old", false), DescribeMirrorsResponse.class)
                     .links()
                     .get(0);
         }

@@ -136,6 +136,28 @@ final class MirrorFixture {
         source.createTopic(STOPPED);
         Await.untilAsserted(() ->
                 assertThat(partition("old", STOPPED).get("cause").asText()).isEqualTo("source-recreated"));
+        storeSafeOffset(source);
+    }
+
+    /** From format version 8 on: the group reads a record again, and the stopped mirror lacks what may be its result. */
+    private void storeSafeOffset(SaslBroker source) throws Exception {
+        Clients there = source.clients("SCRAM-SHA-512", "admin", SaslBroker.PASSWORD);
+        var earlier = Map.of(new TopicPartition(COPYING, 0), new OffsetAndMetadata(START, "safe"));
+        try (Admin theirs = there.admin();
+                Admin ours = clients.admin()) {
+            get(theirs.alterConsumerGroupOffsets(GROUP, earlier).all());
+            Await.untilAsserted(
+                    () -> assertThat(get(ours.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata()))
+                            .isEqualTo(earlier));
+            there.produce(new TopicPartition(STOPPED, 0), "result");
+            get(theirs.alterConsumerGroupOffsets(GROUP, OFFSETS).all());
+        }
+        Await.untilAsserted(this::assertSafeOffset);
+    }
+
+    /** From format version 8 on. */
+    void assertSafeOffset() {
+        assertThat(cli.run("mirror status old").output()).contains("Group " + GROUP + " also repeats 1 record");
     }
 
     private void startTrial() {

@@ -127,6 +127,11 @@ public final class Ledger {
         deployments.forEach(Deployment::stop);
     }
 
+    /** Whether the queue has delivered a job, which also means that the group has committed. */
+    public boolean hasWorkedOffAJob() {
+        return !worked.isEmpty();
+    }
+
     /** Returns the present moment, for a {@link Loss}. */
     public long mark() {
         return history.mark();

@@ -200,7 +200,11 @@ public final class LinkOperator {
 
     private void poll() {
         client.call(
-                anyBroker(), new DescribeMirrorsRequest(link), DescribeMirrorsResponse.class, TIMEOUT_MS, response -> {
+                anyBroker(),
+                new DescribeMirrorsRequest(link, false),
+                DescribeMirrorsResponse.class,
+                TIMEOUT_MS,
+                response -> {
                     if (response != null) {
                         response.links().forEach(each -> each.hazards().forEach(this::noticed));
                         response.links().stream()

@@ -77,6 +77,8 @@ public enum FormatGate {
     AUTHORIZED_DEAD_LETTERS(7),
     /** An older metadata leader changes no topic while {@code topic.rules} has a key that it does not know. */
     TOPIC_RULE_EXTENSIONS(7),
+    /** Copied offsets have a safe offset, to which a failover rewinds their group. */
+    SAFE_MIRROR_OFFSETS(8),
     /** The settings that format 8 added. */
     SETTINGS_OF_FORMAT_8(8),
     /** A manifest entry replaces a run of objects, and long lists of objects are saved in parts. */

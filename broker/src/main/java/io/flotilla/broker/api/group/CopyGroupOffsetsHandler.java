@@ -5,6 +5,9 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupMachine;
 import io.flotilla.broker.group.share.ShareGroups;
+import io.flotilla.broker.metadata.MetadataCache;
+import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -13,16 +16,22 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.CopyGroupOffsetsResponse;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** CopyGroupOffsets (32083), between brokers: stores the offsets that a mirror link read at its source. */
 @NullMarked
 public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRequest, CopyGroupOffsetsResponse> {
     private final GroupCoordinators groups;
+    private final MetadataCache metadata;
 
-    public CopyGroupOffsetsHandler(GroupCoordinators groups) {
+    public CopyGroupOffsetsHandler(GroupCoordinators groups, MetadataCache metadata) {
+        this.metadata = metadata;
         this.groups = groups;
     }
 
@@ -40,10 +49,43 @@ public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRe
                         error -> new Result(group.groupId(), error, false)))
                 .toList();
         return Futures.all(results)
-                .thenApply(all -> new CopyGroupOffsetsResponse(
-                        ErrorCode.NONE.code(),
-                        all.stream().map(result -> result.error().code()).toList(),
-                        all.stream().filter(Result::ahead).map(Result::groupId).toList()));
+                .thenCombine(
+                        rewind(request),
+                        (all, rewound) -> new CopyGroupOffsetsResponse(
+                                ErrorCode.NONE.code(),
+                                all.stream()
+                                        .map(result -> result.error().code())
+                                        .toList(),
+                                all.stream()
+                                        .filter(Result::ahead)
+                                        .map(Result::groupId)
+                                        .toList(),
+                                rewound));
+    }
+
+    /** Returns the partitions of the offsets topic in which this broker has rewound every group. */
+    private CompletableFuture<List<Integer>> rewind(CopyGroupOffsetsRequest request) {
+        TopicInfo topic = metadata.image().topic(GroupCoordinators.TOPIC);
+        if (topic == null || request.rewinds().isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        Map<UUID, List<Long>> logStarts = new HashMap<>();
+        request.rewinds().forEach(mirror -> logStarts.put(mirror.topicId(), mirror.logStarts()));
+        return Futures.gather(IntStream.range(0, topic.partitions()).boxed().toList(), partition -> rewind(
+                                new PartitionId(topic.id(), partition), request.round(), logStarts)
+                        .handle((done, failure) -> failure == null ? List.of(partition) : List.<Integer>of()))
+                .thenApply(all -> all.stream().flatMap(List::stream).toList());
+    }
+
+    /** Takes one command for each group, so that no batch outgrows those of the rounds. */
+    private CompletableFuture<?> rewind(PartitionId partition, long round, Map<UUID, List<Long>> logStarts) {
+        return groups.read(
+                        partition,
+                        machine -> Outcome.read(machine.failoverRewinds().groupsIn(logStarts.keySet())))
+                .thenCompose(ids -> Futures.gather(
+                        ids,
+                        id -> groups.submit(
+                                id, machine -> machine.failoverRewinds().rewind(id, round, logStarts))));
     }
 
     private record Result(String groupId, ErrorCode error, boolean ahead) {}
@@ -60,6 +102,6 @@ public final class CopyGroupOffsetsHandler implements Handler<CopyGroupOffsetsRe
     public CopyGroupOffsetsResponse error(
             RequestContext context, CopyGroupOffsetsRequest request, ErrorCode error, String message) {
         return new CopyGroupOffsetsResponse(
-                error.code(), Collections.nCopies(request.groups().size(), error.code()), List.of());
+                error.code(), Collections.nCopies(request.groups().size(), error.code()), List.of(), List.of());
     }
 }

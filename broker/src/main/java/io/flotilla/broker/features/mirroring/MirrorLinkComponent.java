@@ -5,6 +5,7 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.mirror.LinkReports;
 import io.flotilla.broker.mirror.link.AlterMirrorHandler;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.NullMarked;
 public final class MirrorLinkComponent implements Component {
     private final LinkServices services;
     private final Links links;
+    private final MetadataCache metadata;
 
     public MirrorLinkComponent(
             BrokerParts parts, MetadataLeader controller, GroupCoordinators groups, ShareOffsets shares) {
@@ -36,6 +38,7 @@ public final class MirrorLinkComponent implements Component {
                 groups,
                 shares,
                 new RegexWorkers(parts.environment().scheduler().blocking()));
+        this.metadata = parts.metadata();
         this.links = new Links(services, parts::leadsMetadata);
     }
 
@@ -49,7 +52,7 @@ public final class MirrorLinkComponent implements Component {
         return List.of(
                 new AlterMirrorHandler(services, links),
                 new ReportReturnHandler(services, links),
-                new CopyGroupOffsetsHandler(services.groups()));
+                new CopyGroupOffsetsHandler(services.groups(), metadata));
     }
 
     @Override

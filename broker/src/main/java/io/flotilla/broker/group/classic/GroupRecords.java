@@ -6,6 +6,7 @@ import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.group.offsets.CommittedOffset;
 import io.flotilla.broker.group.offsets.LiveSeek;
 import io.flotilla.broker.group.offsets.OffsetTable;
+import io.flotilla.broker.group.offsets.SafeOffset;
 import io.flotilla.wire.message.GroupMetadataKey;
 import io.flotilla.wire.message.GroupMetadataValue;
 import io.flotilla.wire.message.OffsetCommitKey;
@@ -82,10 +83,25 @@ public final class GroupRecords {
     /** Returns the record of an offset, with the {@link LiveSeek#replaced} of the seek that writes it. */
     public static MachineRecord offset(
             String groupId, String topic, int partition, CommittedOffset offset, long replaced) {
+        return offset(
+                groupId, topic, partition, offset, OffsetCommitValue.builder().replaced(replaced));
+    }
+
+    /** Returns the record of an offset that a mirror link copied. */
+    public static MachineRecord copiedOffset(
+            String groupId, String topic, int partition, CommittedOffset offset, SafeOffset safe) {
+        OffsetCommitValue.Builder value = OffsetCommitValue.builder();
+        if (safe.offset() < offset.offset()) {
+            value.safeOffset(safe.offset()).safeMetadata(safe.metadata());
+        }
+        return offset(groupId, topic, partition, offset, value);
+    }
+
+    private static MachineRecord offset(
+            String groupId, String topic, int partition, CommittedOffset offset, OffsetCommitValue.Builder extras) {
         short version =
                 offset.expireTimestamp() == CommittedOffset.NO_EXPIRY ? OFFSET_VERSION : OFFSET_VERSION_WITH_EXPIRY;
-        OffsetCommitValue value = OffsetCommitValue.builder()
-                .offset(offset.offset())
+        OffsetCommitValue value = extras.offset(offset.offset())
                 .leaderEpoch(offset.leaderEpoch())
                 .metadata(offset.metadata())
                 .commitTimestamp(offset.commitTimestamp())
@@ -93,7 +109,6 @@ public final class GroupRecords {
                 .topicId(offset.topicId())
                 .copyRound(offset.copyRound())
                 .handover(offset.handover())
-                .replaced(replaced)
                 .build();
         return new MachineRecord(offsetKey(groupId, topic, partition), encode(version, value, version));
     }

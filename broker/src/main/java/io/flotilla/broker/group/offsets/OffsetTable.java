@@ -28,6 +28,9 @@ public final class OffsetTable {
     /** The offsets that a live seek wrote. Null while there are none, as in nearly all groups. */
     private Map<Place, LiveSeek> seeks;
 
+    /** Of the copied offsets that are not safe themselves. Null while there are none. */
+    private Map<Place, SafeOffset> safeOffsets;
+
     private record Place(String topic, int partition) {}
 
     private long lastCommitMs;
@@ -62,7 +65,7 @@ public final class OffsetTable {
 
     /** Returns the heap that it added, in bytes. */
     public long put(String topic, int partition, CommittedOffset offset) {
-        long growth = growth(topic, partition, offset) - endSeek(topic, partition);
+        long growth = growth(topic, partition, offset) - endSeek(topic, partition) - dropSafeOffset(topic, partition);
         lastCommitMs = Math.max(lastCommitMs, offset.commitTimestamp());
         Topic partitions = topics.computeIfAbsent(topic, name -> new Topic());
         partitions.readSinceMs = Math.min(partitions.readSinceMs, offset.commitTimestamp());
@@ -112,6 +115,33 @@ public final class OffsetTable {
         return LiveSeek.HEAP_BYTES;
     }
 
+    /** Adds an earlier safe offset to the offset that was just put. Returns the heap that it added, in bytes. */
+    public long putSafeOffset(String topic, int partition, SafeOffset safe) {
+        if (safeOffsets == null) {
+            safeOffsets = new HashMap<>();
+        }
+        safeOffsets.put(new Place(topic, partition), safe);
+        return safe.heapBytes();
+    }
+
+    /** Returns the safe offset of a partition that has an offset. It is that offset, unless an earlier one was added. */
+    public SafeOffset safeOffset(String topic, int partition) {
+        SafeOffset earlier = safeOffsets == null ? null : safeOffsets.get(new Place(topic, partition));
+        CommittedOffset newest = get(topic, partition);
+        return earlier != null ? earlier : new SafeOffset(newest.offset(), newest.metadata());
+    }
+
+    private long dropSafeOffset(String topic, int partition) {
+        SafeOffset dropped = safeOffsets == null ? null : safeOffsets.remove(new Place(topic, partition));
+        if (dropped == null) {
+            return 0;
+        }
+        if (safeOffsets.isEmpty()) {
+            safeOffsets = null;
+        }
+        return dropped.heapBytes();
+    }
+
     /** Estimates the heap that {@link #put} would add. */
     public long growth(String topic, int partition, CommittedOffset offset) {
         Map<Integer, CommittedOffset> partitions = topics.get(topic);
@@ -136,7 +166,9 @@ public final class OffsetTable {
         if (partitions == null) {
             return 0;
         }
-        long freed = entryBytes(partition, partitions.remove(partition)) + endSeek(topic, partition);
+        long freed = entryBytes(partition, partitions.remove(partition))
+                + endSeek(topic, partition)
+                + dropSafeOffset(topic, partition);
         if (partitions.isEmpty()) {
             freed += topicBytes(topic);
             topics.remove(topic);

@@ -283,6 +283,8 @@ final class MirrorPartition {
                 .leaderEpoch(term)
                 .startOffset(mark == null ? -1 : mark.progress().startOffset())
                 .copiedOffset(replica.highWatermark())
+                .stableOffset(replica.lastStableOffset())
+                .logStartOffset(replica.logStartOffset())
                 .sourceEnd(lag.sourceEnd())
                 .sourceSeenMs(lag.sourceSeenMs())
                 .lagMs(lag.lagMs(replica.highWatermark(), clock.millis()))

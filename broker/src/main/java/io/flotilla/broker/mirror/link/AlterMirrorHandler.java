@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** AlterMirror (32080): creates and changes links, and promotes their topics. */
@@ -57,7 +58,8 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
                         + (request.groups() == null ? "" : " groups=" + request.groups())
                         + (request.acls() < 0 ? "" : " acls=" + (request.acls() == 1))
                         + (request.bytesPerSecond() == 0 ? "" : " rate=" + request.bytesPerSecond())
-                        + (request.allowSplitGroups() ? " allow-split-groups" : "");
+                        + (request.allowSplitGroups() ? " allow-split-groups" : "")
+                        + (request.newestOffsets() ? " newest-offsets" : "");
         return List.of(new Change("MIRROR_LINK", request.link(), detail, response.errorCode()));
     }
 
@@ -139,7 +141,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
 
     private CompletableFuture<AlterMirrorResponse> apply(MirrorAction action, AlterMirrorRequest request) {
         if (request.topics() == null) {
-            return services.run(controller -> controller.mirrorLinks().apply(action, request, name -> true));
+            return apply(action, request, name -> true);
         }
         MetadataImage image = services.image();
         List<String> names = image.mirrors().topicsOf(request.link()).stream()
@@ -147,7 +149,13 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
                 .toList();
         return services.matching(request.link(), request.topics(), names)
                 .thenApply(Set::copyOf)
-                .thenCompose(selected -> services.run(
-                        controller -> controller.mirrorLinks().apply(action, request, selected::contains)));
+                .thenCompose(selected -> apply(action, request, selected::contains));
+    }
+
+    private CompletableFuture<AlterMirrorResponse> apply(
+            MirrorAction action, AlterMirrorRequest request, Predicate<String> selected) {
+        return Failover.rewinds(request, services.image())
+                ? new Failover(services, links, request, selected).run()
+                : services.run(controller -> controller.mirrorLinks().apply(action, request, selected));
     }
 }

@@ -1,13 +1,16 @@
 package io.flotilla.broker.mirror.link;
 
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.group.offsets.SafeOffset;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.rules.GroupTopics;
+import io.flotilla.broker.resume.SafeOffsets;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
+import io.flotilla.wire.message.SavedOffsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +43,12 @@ final class GroupSync {
 
     private final Map<String, MirrorTopic> mirrors;
 
+    /** The source's commits, each with its distance from the safe offset. Empty before format version 8. */
+    private final Map<Place, SavedOffsets.Offset> rewinds = new HashMap<>();
+
     private int copiedGroups;
+
+    private record Place(String group, UUID topicId, int partition) {}
 
     GroupSync(Round round, MirrorPartitions local, List<String> drained, Map<String, List<Long>> promotedEnds) {
         this.promotedEnds = promotedEnds;
@@ -50,13 +58,15 @@ final class GroupSync {
         this.local = local;
     }
 
-    CompletableFuture<Void> run(GroupSettingSync settings) {
+    CompletableFuture<Void> run(GroupSettingSync settings, SafeOffsets safeOffsets) {
         String pattern = round.link().groups();
         if (pattern == null) {
             return Futures.done();
         }
-        return SourceGroups.read(round.services(), round.link().name(), pattern, round.source())
+        // A busy exactly-once group always has offsets pending, and only a promotion must wait for those.
+        return SourceGroups.read(round.services(), round.link().name(), pattern, round.source(), !drained.isEmpty())
                 .thenCompose(source -> settings.run(round, pattern, source)
+                        .thenCompose(nothing -> findSafeOffsets(source, safeOffsets))
                         .thenCompose(nothing -> copy(source))
                         .thenCompose(nothing -> new ShareGroupSync(round, local, drained, incomplete::putIfAbsent)
                                 .run(pattern, source.shareGroups))
@@ -71,6 +81,35 @@ final class GroupSync {
     @Nullable
     String incomplete(UUID topicId) {
         return incomplete.get(topicId);
+    }
+
+    private CompletableFuture<Void> findSafeOffsets(SourceGroups source, SafeOffsets safeOffsets) {
+        List<SavedOffsets.Offset> committed = new ArrayList<>();
+        source.commits.forEach((id, commits) -> commits.forEach(commit -> {
+            MirrorTopic mirror = round.followed().get(commit.topic());
+            if (mirror != null && commit.stable()) {
+                committed.add(new SavedOffsets.Offset(
+                        id, mirror.topicId(), commit.partition(), commit.offset(), commit.metadata(), 0, ""));
+            }
+        }));
+        if (committed.isEmpty() || !round.image().features().allows(FormatGate.SAFE_MIRROR_OFFSETS)) {
+            return Futures.done();
+        }
+        OutputSurvey survey = new OutputSurvey(round, local);
+        return survey.run().thenAccept(uncopied -> {
+            safeOffsets
+                    .advance(committed, uncopied)
+                    .forEach(each -> rewinds.put(new Place(each.group(), each.topicId(), each.partition()), each));
+            List<String> late = survey.partitionsOf(safeOffsets.overdue());
+            if (!late.isEmpty()) {
+                round.notices()
+                        .add(
+                                Notices.Kind.GROUP,
+                                "*",
+                                "their safe offsets wait for uncopied records or open transactions in "
+                                        + GroupTopics.some(late) + ", so a failover repeats more with each commit");
+            }
+        });
     }
 
     private CompletableFuture<Void> copy(SourceGroups source) {
@@ -175,12 +214,15 @@ final class GroupSync {
                             : "a transaction may still change those of group " + group);
             return Optional.empty();
         }
+        SavedOffsets.Offset saved = rewinds.get(new Place(group, mirror.topicId(), commit.partition()));
         return Optional.of(new CopyGroupOffsetsRequest.Offset(
                 mirror.topicId(),
                 commit.partition(),
                 Math.min(commit.offset(), partition.copiedOffset()),
                 commit.metadata(),
-                drained.contains(commit.topic())));
+                drained.contains(commit.topic()),
+                saved == null || saved.rewind() == 0 ? SafeOffset.SAME : saved.offset() - saved.rewind(),
+                saved == null ? "" : saved.rewoundMetadata()));
     }
 
     private void answered(CopyGroupOffsetsRequest.Group group, ErrorCode error) {

@@ -7,6 +7,7 @@ import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.LinkReports.Report;
 import io.flotilla.broker.mirror.source.SourceCluster;
+import io.flotilla.broker.resume.SafeOffsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,7 @@ final class LinkSync {
     private final SourceCluster source;
     private final Draining draining = new Draining();
     private final GroupSettingSync groupSettings = new GroupSettingSync();
+    private final SafeOffsets safeOffsets = new SafeOffsets(List.of());
 
     /** Completes after the next round that starts; null if no caller waits. */
     private @Nullable CompletableFuture<Void> requested;
@@ -126,7 +128,7 @@ final class LinkSync {
             Round round, MirrorPartitions local, Map<String, List<Long>> promotedEnds) {
         return draining.drained(round, local).thenCompose(drained -> {
             GroupSync groups = new GroupSync(round, local, drained, promotedEnds);
-            return groups.run(groupSettings)
+            return groups.run(groupSettings, safeOffsets)
                     .thenCompose(nothing -> draining.open(round, drained, groups))
                     .thenApply(nothing -> new Report(
                             null,

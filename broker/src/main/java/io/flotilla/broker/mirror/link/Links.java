@@ -5,12 +5,20 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
+import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.Mirrors;
 import io.flotilla.broker.mirror.LinkReports;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +32,10 @@ public final class Links implements LinkReports {
     private final Trials trials;
     private final PeriodicTask polling;
     private final Map<String, LinkSync> syncs = new ConcurrentSkipListMap<>();
+
+    /** A link's name, once for each {@link #runAlone} that is under way. */
+    private final List<String> suspended = new ArrayList<>();
+
     private boolean started;
     private long rounds;
 
@@ -64,6 +76,30 @@ public final class Links implements LinkReports {
                         .toList());
     }
 
+    @Override
+    public CompletableFuture<List<DescribeMirrorsResponse.Group>> rewinds(String link) {
+        MetadataImage image = services.image();
+        Set<UUID> mirrors = image.mirrors().topicsOf(link).stream()
+                .filter(mirror -> mirror.stage().copies())
+                .map(MirrorTopic::topicId)
+                .collect(Collectors.toSet());
+        if (mirrors.isEmpty() || !Failover.copiesSafeOffsets(image, link)) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        CompletableFuture<List<DescribeMirrorsResponse.Group>> found = services.groups()
+                .readAll(machine -> Outcome.read(machine.failoverRewinds().describe(mirrors)))
+                .thenApply(all -> all.stream().flatMap(List::stream).toList());
+        return found.exceptionally(failure -> List.of());
+    }
+
+    /** Runs a task with the number of a new round, and starts no later round of the link until the task ends. Any thread. */
+    <R> CompletableFuture<R> runAlone(String link, Function<Long, CompletableFuture<R>> task) {
+        return CompletableFuture.runAsync(() -> suspended.add(link), services.loop())
+                .thenCompose(nothing -> nextRound())
+                .thenCompose(task)
+                .whenCompleteAsync((result, failure) -> suspended.remove(link), services.loop());
+    }
+
     Trials trials() {
         return trials;
     }
@@ -91,7 +127,9 @@ public final class Links implements LinkReports {
         }
         MetadataImage image = services.image();
         retain(image.mirrors());
-        image.mirrors().links().forEach((name, link) -> syncOf(link).poll(image, link, this::nextRound));
+        image.mirrors().links().values().stream()
+                .filter(link -> !suspended.contains(link.name()))
+                .forEach(link -> syncOf(link).poll(image, link, this::nextRound));
         openings.poll(image);
         trials.poll(image.mirrors());
     }
@@ -100,6 +138,11 @@ public final class Links implements LinkReports {
     private CompletableFuture<Long> nextRound() {
         return services.run(controller -> Outcome.read(controller.term()))
                 .thenApply(term -> ((long) term << Integer.SIZE) + ++rounds);
+    }
+
+    /** Returns the metadata term in which a round began. */
+    static int termOf(long round) {
+        return (int) (round >> Integer.SIZE);
     }
 
     private void retain(Mirrors wanted) {

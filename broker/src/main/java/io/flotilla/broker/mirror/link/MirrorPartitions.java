@@ -46,7 +46,7 @@ final class MirrorPartitions {
         };
         return Futures.gather(
                         services.view().aliveBrokers(image),
-                        broker -> services.ask(broker.id(), new DescribeMirrorsRequest(link)))
+                        broker -> services.ask(broker.id(), new DescribeMirrorsRequest(link, false)))
                 .thenApply(responses -> new MirrorPartitions(
                         responses.stream().flatMap(Optional::stream).toList(), current));
     }

@@ -25,7 +25,9 @@ record Round(
     static Round begin(long number, LinkServices services, MetadataImage image, MirrorLink link, SourceView source) {
         Round round = new Round(number, services, image, link, source, new TreeMap<>(), new Notices(), new Hazards());
         round.mirrors().forEach((name, mirror) -> {
-            if (mirror.stage().copies()) {
+            // A new leader's image may lack its predecessor's failover, whose rewind this round must not undo.
+            MirrorTopic now = services.image().mirrors().topic(mirror.topicId());
+            if (mirror.stage().copies() && now != null && now.stage().copies()) {
                 String mismatch = source.mismatch(name, mirror);
                 if (mismatch == null) {
                     round.followed.put(name, mirror);

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A source's groups and their stable offsets, read once. */
+/** A source's groups and their committed offsets, read once. */
 final class SourceGroups {
     /** Later versions name topics by id. */
     private static final int HIGHEST_FETCH_VERSION = 9;
@@ -52,11 +52,21 @@ final class SourceGroups {
     /** @param stable false while a transaction may still change it; then the offset is unknown */
     record Commit(String topic, int partition, long offset, String metadata, boolean stable) {}
 
-    private SourceGroups() {}
+    private final boolean requireStable;
+
+    private SourceGroups(boolean requireStable) {
+        this.requireStable = requireStable;
+    }
 
     /** Asks every broker of the source for the matching groups that it coordinates. Never fails. */
     static CompletableFuture<SourceGroups> read(LinkServices services, String link, String pattern, SourceView source) {
-        SourceGroups groups = new SourceGroups();
+        return read(services, link, pattern, source, true);
+    }
+
+    /** @param requireStable false reads the last committed offset also while a transaction has a later one pending */
+    static CompletableFuture<SourceGroups> read(
+            LinkServices services, String link, String pattern, SourceView source, boolean requireStable) {
+        SourceGroups groups = new SourceGroups(requireStable);
         if (source.lacksCoordinator()) {
             groups.failures.put(
                     "*",
@@ -125,8 +135,8 @@ final class SourceGroups {
                 });
     }
 
-    private static OffsetFetchRequest request(int version, Deque<String> left) {
-        OffsetFetchRequest.Builder request = OffsetFetchRequest.builder().requireStable(true);
+    private OffsetFetchRequest request(int version, Deque<String> left) {
+        OffsetFetchRequest.Builder request = OffsetFetchRequest.builder().requireStable(requireStable);
         if (version < FIRST_VERSION_WITH_MANY_GROUPS) {
             return request.groupId(left.removeFirst()).topics(null).build();
         }

@@ -154,7 +154,7 @@ final class SourceView {
 
     /** Asks a Flotilla source which of its topics are or were mirrors. Kafka, and brokers that do not answer, report none. */
     CompletableFuture<MirrorPartitions> mirrors() {
-        return Futures.gather(source.brokers(), broker -> broker.call(new DescribeMirrorsRequest(null))
+        return Futures.gather(source.brokers(), broker -> broker.call(new DescribeMirrorsRequest(null, false))
                         .handle((response, failure) -> Optional.ofNullable(response)))
                 .thenApply(responses -> new MirrorPartitions(
                         responses.stream().flatMap(Optional::stream).toList(), topic -> true));

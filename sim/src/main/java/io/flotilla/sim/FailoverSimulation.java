@@ -1,0 +1,207 @@
+package io.flotilla.sim;
+
+import io.flotilla.broker.controller.MirrorAction;
+import io.flotilla.broker.metadata.mirror.MirrorStage;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.sim.FailoverPlan.Crash;
+import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.ledger.Ledger;
+import io.flotilla.sim.ledger.Loss;
+import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.workloads.ConfigRequests;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimNetwork;
+import io.flotilla.sim.world.SimWorld;
+import io.flotilla.sim.world.SimulationFailure;
+import io.flotilla.sim.world.Subnet;
+import io.flotilla.sim.world.Trace;
+import io.flotilla.sim.world.Variant;
+import io.flotilla.wire.message.AlterMirrorRequest;
+import io.flotilla.wire.message.AlterMirrorResponse;
+import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.DescribeMirrorsRequest;
+import io.flotilla.wire.message.DescribeMirrorsResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs the {@link Ledger} on a primary, fails over to a standby that lags behind it, and runs the ledger there. */
+@NullMarked
+final class FailoverSimulation {
+    private static final int PAUSE_MS = 500;
+    private static final long NETWORK_BYTES_PER_SECOND = 10 << 20;
+
+    private final SimWorld world;
+    private final SimNetwork network;
+    private final RandomGenerator random;
+    private final FailoverPlan plan;
+    private final boolean newestOffsets;
+    private final ScriptedCluster primary;
+    private final ScriptedCluster standby;
+    private final Ledger ledger;
+
+    private FailoverSimulation(SimOptions options, FailoverPlan plan, boolean newestOffsets) {
+        this.world = new SimWorld(options.seed(), new Trace(options.readable()));
+        this.network = new SimNetwork(world);
+        this.random = world.newRandom();
+        this.plan = plan;
+        this.newestOffsets = newestOffsets;
+        this.primary = newSite(Subnet.PRIMARY);
+        this.standby = newSite(Subnet.STANDBY);
+        this.ledger = new Ledger(network, PAUSE_MS);
+    }
+
+    /** @param newestOffsets whether the failover leaves the groups' offsets alone, which makes them skip input */
+    static SimResult run(SimOptions options, FailoverPlan plan, boolean newestOffsets) {
+        FailoverSimulation run = new FailoverSimulation(options, plan, newestOffsets);
+        SimWorld world = run.world;
+        SimulationFailure failure =
+                Simulation.attempt(world, run::play, List.of(run.primary.cluster, run.standby.cluster));
+        return new SimResult(
+                options,
+                failure,
+                world.trace().hash(),
+                world.happened(),
+                world.now(),
+                run.ledger.acknowledged().size(),
+                0,
+                0,
+                world.trace().notes());
+    }
+
+    private ScriptedCluster newSite(Subnet subnet) {
+        SimCluster cluster = new SimCluster(
+                subnet,
+                plan.brokers(subnet),
+                1,
+                world,
+                network,
+                new Oracle(world),
+                Variant.RIGHT,
+                false,
+                plan.properties(subnet));
+        cluster.stopObserving();
+        return new ScriptedCluster(network, cluster, subnet);
+    }
+
+    /** The world checks a goal only every few dozen events, which in a quiet cluster would be seconds apart. */
+    private void keepBusy() {
+        world.after(SimWorld.MILLIS, this::keepBusy);
+    }
+
+    private void play() {
+        keepBusy();
+        setUp();
+        startClients(Subnet.PRIMARY);
+        awaitCopiedGroups();
+        // With this default, the queue drops the waiting jobs unless the standby has its start offset.
+        primary.configure(ConfigRequests.group(Ledger.QUEUE, Map.of("share.auto.offset.reset", "latest")));
+        alter(request(MirrorAction.UPDATE).bytesPerSecond(plan.bytesPerSecond()));
+        standby.pass(random.nextInt(500, 3_000));
+        crashIf(Crash.WHILE_COPYING);
+        standby.pass(random.nextInt(500, 3_000));
+
+        ledger.stop();
+        if (plan.primaryDies()) {
+            primary.cluster.running().forEach(SimBroker::kill);
+        }
+        crashIf(Crash.BEFORE_THE_FAILOVER);
+        standby.pass(random.nextInt(500));
+        failOver();
+        Loss loss = new Loss(0, ledger.mark(), false);
+        primary.cluster.running().forEach(SimBroker::kill);
+
+        startClients(Subnet.STANDBY);
+        standby.pass(1_000);
+        ledger.check(target(Subnet.STANDBY), loss);
+    }
+
+    private void setUp() {
+        for (SimBroker source : primary.cluster.all()) {
+            standby.cluster
+                    .all()
+                    .forEach(copier -> network.setLink(
+                            source.host(),
+                            copier.host(),
+                            plan.roundTripMs() * SimWorld.MILLIS,
+                            NETWORK_BYTES_PER_SECOND));
+        }
+        standby.cluster.all().forEach(SimBroker::start);
+        primary.heal();
+        standby.heal();
+        var topics = CreateTopicsRequest.builder()
+                .topics(Ledger.topics(plan.primaryBrokers()))
+                .timeoutMs(ScriptedCluster.TIMEOUT_MS);
+        primary.call(primary.cluster.broker(1), topics.build(), CreateTopicsResponse.class);
+        primary.configure(Ledger.QUEUE_SETTINGS);
+        alter(request(MirrorAction.CREATE).topics(".*").groups(".*"));
+    }
+
+    private void startClients(Subnet subnet) {
+        ledger.startProducers(target(subnet));
+        ledger.startConsumers(target(subnet));
+    }
+
+    private Ledger.Target target(Subnet subnet) {
+        return new Ledger.Target(subnet, plan.brokers(subnet));
+    }
+
+    /** No failover can save a group that the link has never seen, so this waits for whole rounds after the groups have begun to work. */
+    private void awaitCopiedGroups() {
+        ledger.awaitNone(() -> ledger.hasWorkedOffAJob() ? List.of() : List.of("the queue gets no job"));
+        for (int round = 0; round < 2; round++) {
+            long before = lastRoundMs();
+            ledger.awaitNone(() -> lastRoundMs() > before ? List.of() : List.of("the link finishes no round"));
+        }
+    }
+
+    /** Returns when the last round that copied groups ended, or -1. */
+    private long lastRoundMs() {
+        var request = DescribeMirrorsRequest.builder().build();
+        return standby.cluster.running().stream()
+                .map(broker -> standby.call(broker, request, DescribeMirrorsResponse.class))
+                .flatMap(response -> response == null ? null : response.links().stream())
+                .filter(link -> link.copiedGroups() > 0
+                        && link.notices().stream()
+                                .noneMatch(notice -> notice.reason().contains("retries")))
+                .mapToLong(DescribeMirrorsResponse.Link::lastSyncMs)
+                .max()
+                .orElse(-1);
+    }
+
+    private void failOver() {
+        world.note("the operator fails over: " + plan);
+        world.after(
+                random.nextLong(1 << random.nextInt(1, 7)) * SimWorld.MILLIS, () -> crashIf(Crash.DURING_THE_FAILOVER));
+        alter(request(MirrorAction.FAILOVER).newestOffsets(newestOffsets));
+        standby.await(
+                () -> standby.cluster.all().stream().allMatch(FailoverSimulation::isPromoted),
+                "the mirrors do not open");
+    }
+
+    private static boolean isPromoted(SimBroker broker) {
+        return broker.isReady()
+                && broker.broker().image().mirrors().topics().values().stream()
+                        .allMatch(mirror -> mirror.stage() == MirrorStage.PROMOTED);
+    }
+
+    private void crashIf(Crash moment) {
+        for (SimBroker broker : plan.crash() == moment ? standby.cluster.running() : List.<SimBroker>of()) {
+            Replica metadata = broker.broker().replicas().metadata();
+            if (metadata != null && metadata.isLeading()) {
+                broker.kill();
+                world.after(random.nextInt(10, 1_500) * SimWorld.MILLIS, broker::start);
+            }
+        }
+    }
+
+    private static AlterMirrorRequest.Builder request(MirrorAction action) {
+        return AlterMirrorRequest.builder().link(FailoverPlan.LINK).action(action.code());
+    }
+
+    private void alter(AlterMirrorRequest.Builder request) {
+        standby.insist(request.build(), AlterMirrorResponse.class, AlterMirrorResponse::errorCode);
+    }
+}

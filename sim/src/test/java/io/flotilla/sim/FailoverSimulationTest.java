@@ -1,0 +1,68 @@
+package io.flotilla.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.sim.FailoverPlan.Crash;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Failovers of the ledger. {@code -Dflotilla.sim.failovers=COUNT} plays more seeds, {@code -Dflotilla.sim.first=SEED} others, and
+ * {@code -Dflotilla.sim.trace=true} prints what happens.
+ */
+class FailoverSimulationTest {
+    private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
+    private static final int COUNT = Integer.getInteger("flotilla.sim.failovers", 1);
+    private static final boolean TRACE = Boolean.getBoolean("flotilla.sim.trace");
+
+    @RegisterExtension
+    static final Seeds QUIET = new Seeds();
+
+    @Test
+    void seedsPass() {
+        List<String> failures = LongStream.range(FIRST, FIRST + COUNT)
+                .parallel()
+                .mapToObj(seed -> failure(seed, FailoverPlan.draw(seed), false))
+                .flatMap(Optional::stream)
+                .toList();
+        assertThat(failures).isEmpty();
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @EnumSource(Crash.class)
+    void theRewindSurvivesANewMetadataLeaderAndALivingSource(Crash crash) {
+        assertThat(failure(1, new FailoverPlan(1, 3, 2_048, 20, false, crash), false))
+                .isEmpty();
+    }
+
+    @Tag("ci")
+    @Test
+    void withTheNewestOffsetsAnInputLacksItsResult() {
+        FailoverPlan slow = new FailoverPlan(1, 1, 4_096, 20, true, Crash.NEVER);
+        assertThat(LongStream.rangeClosed(1, 10)
+                        .mapToObj(seed -> failure(seed, slow, true))
+                        .flatMap(Optional::stream)
+                        .findFirst())
+                .hasValueSatisfying(problem -> assertThat(problem).contains("lacks its result"));
+    }
+
+    /** Prints each result at once, so that a long run shows its progress. */
+    private static Optional<String> failure(long seed, FailoverPlan plan, boolean newestOffsets) {
+        SimOptions options = Seeds.options(seed);
+        SimResult result = FailoverSimulation.run(TRACE ? options.withTrace() : options, plan, newestOffsets);
+        result.notes().forEach(System.out::println);
+        Optional<String> problem = result.passed()
+                ? Optional.of("too few records were acknowledged").filter(text -> result.acknowledged() <= 20)
+                : Optional.of(result.failure().getMessage());
+        String name = "seed %d, %s: ".formatted(seed, plan);
+        System.out.println(name + problem.orElse("passed"));
+        return problem.map(name::concat);
+    }
+}
