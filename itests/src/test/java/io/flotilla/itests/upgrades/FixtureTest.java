@@ -48,6 +48,10 @@ final class FixtureTest {
             if (hasFormat6) {
                 assertFormat6Stored(clients, cluster.data(1));
             }
+            boolean hasMerges = FormatGate.MERGED_OBJECTS.isOpenAt(formatVersion);
+            if (hasMerges) {
+                MergeFixture.assertStored(cluster.data(1));
+            }
             Map<String, String> properties = formatVersion >= FeatureFixture.SINCE_FORMAT
                     ? FeatureFixture.properties(cluster.data(1))
                     : Fixture.PROPERTIES;
@@ -68,6 +72,9 @@ final class FixtureTest {
             }
             if (hasFormat6) {
                 assertFormat6Served(formatVersion, clients, cluster.data(1));
+            }
+            if (hasMerges) {
+                new MergeFixture(clients).assertWhole();
             }
             if (FormatGate.RETURN_STATUS.isOpenAt(formatVersion)) {
                 mirrors.assertTrial();
