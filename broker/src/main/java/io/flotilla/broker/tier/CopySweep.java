@@ -104,12 +104,9 @@ final class CopySweep implements Job {
                 .filter(key -> mayDelete(key, listed.supersededTerm()))
                 .toList();
         return undo.unneeded(garbage)
-                .thenCompose(keys -> services.store()
-                        .delete(
-                                replica.loop(),
-                                keys.stream().limit(ObjectStore.MAX_KEYS).toList()))
-                .thenAccept(count -> {
-                    copy.hasGarbage = count == ObjectStore.MAX_KEYS;
+                .thenCompose(keys -> services.store().delete(replica.loop(), keys))
+                .thenRun(() -> {
+                    copy.hasGarbage = false;
                     dueMs = services.elapsedMs() + services.settings().sweepIntervalMs();
                 });
     }

@@ -50,12 +50,10 @@ final class Expiry implements Job {
 
     @Override
     public CompletableFuture<?> run() {
-        List<RemoteObject> expired = firstPage(leader.log().tiering().expiredObjects());
+        List<RemoteObject> expired = leader.log().tiering().expiredObjects();
         if (expired.isEmpty()) {
             return undo.keepDiscarded().thenCompose(nothing -> discard());
         }
-        ManifestChange deleted =
-                new ManifestChange.Deleted(expired.get(expired.size() - 1).endOffset());
         // A restore fails if the saved manifest names deleted objects. But a full store, which refuses the save, needs
         // the deletion.
         CompletableFuture<?> saved = backup.isDue() ? backup.run() : CompletableFuture.completedFuture(null);
@@ -63,8 +61,17 @@ final class Expiry implements Job {
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(failure))
                 .thenCompose(nothing -> undo.keepExpired())
-                .thenCompose(nothing -> delete(expired))
-                .thenCompose(count -> leader.commit(deleted));
+                .thenCompose(nothing -> expire(expired));
+    }
+
+    /** Objects on the undo list need no request, so one step passes all of them, and then deletes a page of the others. */
+    private CompletableFuture<Void> expire(List<RemoteObject> expired) {
+        int kept = (int) expired.stream()
+                .takeWhile(object -> undo.isKnownToKeep(object.origin(), object.name()))
+                .count();
+        List<RemoteObject> page = firstPage(expired.subList(kept, expired.size()));
+        long endOffset = expired.get(kept + page.size() - 1).endOffset();
+        return delete(page).thenCompose(count -> leader.commit(new ManifestChange.Deleted(endOffset)));
     }
 
     /**

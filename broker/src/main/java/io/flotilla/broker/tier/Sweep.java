@@ -64,6 +64,7 @@ final class Sweep implements Job {
                 .map(ObjectStore.Listed::key)
                 .filter(key -> ObjectName.parse(key.substring(prefix.length()))
                         .filter(name -> isOfThisHistory(name) && !manifest.names(name))
+                        .filter(name -> !undo.isKnownToKeep(leader.origin(), name))
                         .filter(name -> !replaced.spares(name, manifest.objects()))
                         .isPresent())
                 .toList();

@@ -2,6 +2,8 @@ package io.flotilla.broker.tier;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.Origin;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
@@ -110,6 +112,11 @@ final class UndoWindow implements Job {
                 : completedFuture(null);
     }
 
+    /** Whether the list named a tiered object when it was last read. That suffices to spare an object, but never to delete one. */
+    boolean isKnownToKeep(Origin origin, ObjectName name) {
+        return list != null && list.names(origin, name);
+    }
+
     /** Returns the keys that no undo list, borrower or superseded history needs. */
     CompletableFuture<List<String>> unneeded(List<String> keys) {
         return keys.isEmpty() ? completedFuture(keys) : read().thenCompose(found -> unneeded(keys, found));
@@ -167,7 +174,10 @@ final class UndoWindow implements Job {
                     nextCheckMs = services.elapsedMs() + services.settings().sweepIntervalMs();
                 });
             }
-            return unneeded(unlistedTieredKeys(found), rest)
+            UndoList over = found.retain(range -> range.tiered() && isOver(range));
+            Manifest manifest = leader.log().manifest();
+            return call(store -> unlistedKeys(over, manifest))
+                    .thenCompose(keys -> unneeded(keys, rest))
                     .thenCompose(
                             keys -> services.store().delete(leader.replica().loop(), keys))
                     .thenCompose(count -> save(rest))
@@ -175,11 +185,9 @@ final class UndoWindow implements Job {
         });
     }
 
-    /** The {@link Sweep} would find these only by listing the whole partition, and spares those from before a forced recovery. */
-    private List<String> unlistedTieredKeys(UndoList found) {
-        Manifest manifest = leader.log().manifest();
-        return found.retain(DeletedRange::tiered)
-                .objects()
+    /** The {@link Sweep} would find these only by listing the whole partition, and spares those from before a forced recovery. Slow. */
+    private List<String> unlistedKeys(UndoList tiered, Manifest manifest) {
+        return tiered.objects()
                 .filter(object -> object.origin().equals(leader.origin()) && object.term() <= leader.term())
                 .filter(object -> !manifest.find(object.baseOffset()).equals(Optional.of(object)))
                 .map(RemoteObject::key)

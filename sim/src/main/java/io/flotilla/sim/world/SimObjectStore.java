@@ -40,6 +40,7 @@ public final class SimObjectStore implements ObjectStore {
     private final Set<String> expired = new HashSet<>();
     private Consumer<String> beforeDelete = key -> {};
     private Consumer<String> afterPut = key -> {};
+    private Consumer<String> beforeGet = key -> {};
     private long delayNanos = USUAL_DELAY;
     private double failureRate;
     private boolean refusesDeletes;
@@ -79,6 +80,10 @@ public final class SimObjectStore implements ObjectStore {
 
     public void beforeDelete(Consumer<String> check) {
         beforeDelete = beforeDelete.andThen(check);
+    }
+
+    public void beforeGet(Consumer<String> check) {
+        beforeGet = check;
     }
 
     public void afterPut(Consumer<String> check) {
@@ -150,6 +155,7 @@ public final class SimObjectStore implements ObjectStore {
     @Override
     public ByteBuffer get(String key, long position, int length) throws ObjectStoreException {
         mayFail();
+        beforeGet.accept(key);
         byte[] bytes = objects.get(key);
         if (bytes == null) {
             throw new ObjectStoreException(Kind.NOT_FOUND, key + " does not exist");

@@ -1,5 +1,6 @@
 package io.flotilla.broker.tier.undo;
 
+import io.flotilla.log.remote.ObjectName;
 import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.log.remote.ObjectStore;
@@ -95,6 +96,17 @@ public record UndoList(List<DeletedRange> ranges) {
 
     public Stream<RemoteObject> objects() {
         return ranges.stream().flatMap(range -> range.objects().stream());
+    }
+
+    /** Whether a range names this tiered object. It searches by offset, and so costs little in a long list. */
+    public boolean names(Origin origin, ObjectName name) {
+        for (DeletedRange range : ranges) {
+            List<RemoteObject> rest = range.tiered() ? RemoteObject.endingAfter(range.objects(), name.baseOffset()) : List.of();
+            if (!rest.isEmpty() && rest.get(0).name().equals(name) && rest.get(0).origin().equals(origin)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public Stream<String> keys() {
