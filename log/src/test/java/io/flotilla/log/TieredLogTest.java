@@ -1,6 +1,7 @@
 package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;
@@ -15,6 +16,7 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.ManifestCodec;
+import io.flotilla.log.remote.ManifestState;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
@@ -263,6 +265,29 @@ class TieredLogTest {
         commitAll(leader);
 
         assertThat(leader.log.manifest()).isEqualTo(beforeTheCut);
+    }
+
+    @Test
+    void onlyAMergedObjectThatTheSegmentsLackLeavesAPlaceholder() {
+        long merged = ObjectName.mergedNonce(7);
+
+        assertThat(recoverAtOffset30(merged, 20).objects())
+                .extracting(RemoteObject::endOffset, RemoteObject::isPlaceholder)
+                .containsExactly(tuple(10L, false), tuple(30L, true));
+        assertThat(recoverAtOffset30(merged, 10).endOffset()).isEqualTo(10);
+        // The entries that earlier releases wrote after such a recovery continue an empty manifest.
+        assertThat(recoverAtOffset30(7, 20).objects()).isEmpty();
+    }
+
+    /** The second object has the offsets from 10 to 39. */
+    private static Manifest recoverAtOffset30(long nonce, long firstLocalOffset) {
+        List<RemoteObject> objects = List.of(
+                new RemoteObject(ORIGIN, 0, 10, 1, 7, 500, 90, 0, 0),
+                new RemoteObject(ORIGIN, 10, 40, 1, nonce, 500, 90, 0, 0));
+        ManifestState state = new ManifestState(new Manifest(50, 1, objects, List.of(), 40, firstLocalOffset));
+        state.openTerm(35, 1_001, 30, firstLocalOffset);
+        state.commit(35);
+        return state.committed();
     }
 
     @Test

@@ -3,21 +3,32 @@ package io.flotilla.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.tier.generation.Generations;
+import io.flotilla.broker.tier.generation.MergedSources;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.HeapAllocator;
+import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.ForceReplicaRequest;
+import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.IncrementalAlterConfigsResponse;
+import io.flotilla.wire.message.RescueTopicRequest;
+import io.flotilla.wire.message.RescueTopicResponse;
 import io.flotilla.wire.message.UpdateFeaturesRequest;
 import io.flotilla.wire.message.UpdateFeaturesResponse;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.flotilla.wire.record.Records;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +47,7 @@ class MergeTest {
     private static final int SWEEP_MS = 10_000;
 
     private final List<String> written = new ArrayList<>();
+    private final Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
     private CalmCluster cluster;
     private SimObjectStore store;
     private Origin origin;
@@ -125,24 +137,129 @@ class MergeTest {
         assertThat(store.objects().get(key)).isEqualTo(merged);
     }
 
+    @ParameterizedTest(name = "merge.objects={0}")
+    @ValueSource(strings = {"1", "4"})
+    void aForcedRecoveryWithinAMergedObjectKeepsTheHistory(String mergeObjects) throws IOException {
+        properties.put("remote.storage.merge.objects", mergeObjects);
+        begin(TIERED, 8);
+        configure(Map.of("segment.ms", "1", "local.retention.bytes", "1"));
+        write(3);
+        cluster.runUntil(() -> leader().log().localStartOffset() == 2);
+        configure(Map.of("local.retention.bytes", "1000000"));
+        write(4);
+        cluster.run(3 * SWEEP_MS);
+        assertThat(saved().objects()).hasSize(mergeObjects.equals("1") ? 7 : 4);
+
+        SimBroker broker = cluster.broker(1);
+        Path segment = SegmentFiles.log(leader().directory().path().resolve("t-0"), 3);
+        broker.kill();
+        broker.disk().files().delete(segment);
+        broker.start();
+        cluster.run(5_000);
+        var force = new ForceReplicaRequest(origin.topicId(), 0, -1, -1, 0);
+        assertThat(cluster.await(
+                        cluster.call(1, force, 0, ForceReplicaResponse.class, ForceReplicaResponse::errorMessage)))
+                .isNull();
+        cluster.run(5_000);
+        written.subList(3, 7).clear();
+        assertThat(leader().log().logStartOffset()).isZero();
+        write(1);
+        cluster.run(3 * SWEEP_MS);
+
+        assertThat(read(saved())).isEqualTo(written);
+        assertThat(saved().objects()).isEqualTo(leader().log().manifest().objects());
+    }
+
+    @Test
+    void aDownloadFindsDeletedObjectsInTheMergedOne() {
+        begin(COPIED, 8);
+        write(4);
+        byte[] list = store.objects().ceilingEntry(Generations.folder(origin)).getValue();
+        RestorePoint underWay = saved();
+        write(1);
+        cluster.run(3 * SWEEP_MS);
+        assertThat(store.objects())
+                .doesNotContainKey(underWay.key(underWay.objects().get(1)));
+
+        // As if the restore had read the list before the merge.
+        store.afterPut(
+                key -> store.objects().compute(key, (same, bytes) -> key.contains("/base-generation/") ? list : bytes));
+        var request = new RescueTopicRequest(
+                "t", origin.clusterId(), origin.topicId(), "r", false, (short) 1, false, -1, -1, 0);
+        assertThat(cluster.ask(request, RescueTopicResponse.class, RescueTopicResponse::errorCode))
+                .isEqualTo(ErrorCode.NONE);
+        cluster.runUntil(() -> cluster.leaderOf("r-0") != 0);
+        cluster.run(2_000);
+
+        origin = new Origin(origin.clusterId(), cluster.image(1).topic("r").id(), 0);
+        assertThat(saved().objects()).allMatch(object -> object.origin().equals(origin));
+        assertThat(read(saved())).isEqualTo(written.subList(0, 4));
+    }
+
+    @Test
+    void aMergedObjectWithOtherRecordsReplacesNoMissingOne() {
+        begin(COPIED, 8);
+        write(4);
+        RestorePoint point = saved();
+        write(1);
+        cluster.run(1_000);
+        RemoteObject own = point.objects().get(2);
+        RemoteObject other =
+                new RemoteObject(origin, 2, 3, own.term(), 0, own.size(), own.indexBytes(), own.maxTimestamp() + 1, 0);
+
+        assertThat(store.<Boolean>inspect(objects -> new MergedSources(objects, point).holds(own)))
+                .isTrue();
+        assertThat(store.<Boolean>inspect(objects -> new MergedSources(objects, point).holds(other)))
+                .isFalse();
+    }
+
+    @Test
+    void aTrimOfManyObjectsReadsTheUndoListOnlyAFewTimes() {
+        properties.put("remote.storage.merge.objects", "1");
+        properties.put("remote.storage.delete.delay.ms", String.valueOf(4 * SWEEP_MS));
+        begin(TIERED, 8);
+        int trimmed = ObjectStore.MAX_KEYS + 1;
+        write(trimmed + 1);
+        List<String> reads = new ArrayList<>();
+        store.beforeGet(reads::add);
+        Replica leader = leader();
+        long lastIndex = leader.log().lastIndex();
+        leader.loop().execute(() -> leader.retention().deleteBelow(trimmed, Long.MAX_VALUE / 2, result -> {}));
+        cluster.run(3 * SWEEP_MS);
+
+        assertThat(reads).filteredOn(key -> key.contains("/undo/")).hasSizeLessThan(10);
+        assertThat(leader.log().lastIndex())
+                .as("one entry trims, one forgets the objects")
+                .isEqualTo(lastIndex + 2);
+        assertThat(store.objects().subMap(origin.prefix(), origin.prefix() + "~"))
+                .hasSize(trimmed + 1);
+        cluster.run(2 * SWEEP_MS);
+        assertThat(store.objects().subMap(origin.prefix(), origin.prefix() + "~"))
+                .hasSize(1);
+    }
+
+    private void configure(Map<String, String> settings) {
+        assertThat(cluster.ask(
+                        TierWorkload.setting("t", settings),
+                        IncrementalAlterConfigsResponse.class,
+                        answer -> answer.responses().get(0).errorCode()))
+                .isEqualTo(ErrorCode.NONE);
+        cluster.run(500);
+    }
+
     private void begin(String setting, int formatVersion) {
-        Map<String, String> properties = new HashMap<>(TierWorkload.PROPERTIES);
         properties.put("remote.storage.upload.interval.ms", "50");
         properties.put("remote.storage.backup.interval.ms", "50");
         properties.put("remote.storage.sweep.interval.ms", String.valueOf(SWEEP_MS));
         properties.put("remote.storage.object.bytes", "1000000");
-        properties.put("remote.storage.merge.objects", "4");
+        properties.putIfAbsent("remote.storage.merge.objects", "4");
         properties.put("feature.auto.upgrade.enable", "false");
         cluster = new CalmCluster(properties);
         store = cluster.addObjectStore();
         cluster.start(3);
         upgrade(formatVersion);
         cluster.createTopic("t", 1);
-        assertThat(cluster.ask(
-                        TierWorkload.setting("t", Map.of(setting, "true")),
-                        IncrementalAlterConfigsResponse.class,
-                        answer -> answer.responses().get(0).errorCode()))
-                .isEqualTo(ErrorCode.NONE);
+        configure(Map.of(setting, "true"));
         origin = new Origin(cluster.image(1).clusterId(), leader().id().topicId(), 0);
         cluster.run(1_000);
     }

@@ -8,6 +8,7 @@ import io.flotilla.broker.tier.backup.SavedPartition;
 import io.flotilla.broker.tier.generation.Download;
 import io.flotilla.broker.tier.generation.Download.Progress;
 import io.flotilla.broker.tier.generation.Generations;
+import io.flotilla.broker.tier.generation.MergedSources;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.broker.tier.generation.SavedGeneration;
@@ -161,10 +162,16 @@ final class RestoredLogs {
             Set<RemoteObject> missing = new RestorePoints(store).missing(base);
             if (!missing.isEmpty() && generations.newest().isPresent()) {
                 return Optional.empty();
-            } else if (!missing.isEmpty()) {
-                throw new IOException("object " + missing.iterator().next().copyKey()
-                        + " has gone since the restore began. Put it back, or delete the topic and restore it again");
-            } else if (directory.freeSpace() < base.bytes()) {
+            }
+            MergedSources merged = new MergedSources(store, base);
+            for (RemoteObject object : missing) {
+                if (!merged.holds(object)) {
+                    throw new IOException(
+                            "object " + object.copyKey()
+                                    + " has gone since the restore began. Put it back, or delete the topic and restore it again");
+                }
+            }
+            if (directory.freeSpace() < base.bytes()) {
                 throw new IOException("it needs " + base.bytes() + " bytes of free space in " + directory.path());
             }
             Generation copy = base.copy().generation();
@@ -176,7 +183,7 @@ final class RestoredLogs {
                             config,
                             environment.clock().millis());
             return Optional.of(new Download(
-                    id, directory, log, base, generations, base.scan(store, copy.baseOffset(), readAhead)));
+                    id, directory, log, base, generations, base.scan(store, copy.baseOffset(), readAhead), merged));
         }
 
         private CompletableFuture<Progress> run(Download download) {

@@ -1,6 +1,7 @@
 package io.flotilla.broker.tier;
 
 import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.log.remote.MergeRule;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Recovers missing tiered objects that another history has merged and then deleted. That happens to a cluster that was restored from older
  * volumes, and to one that reads the objects of a cluster that still runs. The leader copies their batches out of the merged object.
+ * It fills the placeholder of a forced recovery in the same way.
  */
 final class MergeRecovery implements Job {
     private static final Logger LOG = LoggerFactory.getLogger(MergeRecovery.class);
@@ -83,7 +85,8 @@ final class MergeRecovery implements Job {
         for (Origin origin : gone.stream().map(RemoteObject::origin).distinct().toList()) {
             for (ObjectStore.Listed listed : new Folders(store).listAll(origin.prefix())) {
                 ObjectName.parse(listed.key().substring(origin.prefix().length()))
-                        .filter(name -> listed.size() <= Merges.MAX_BYTES && coversAny(name, gone))
+                        .filter(name ->
+                                name.isMerged() && listed.size() <= MergeRule.MAX_BYTES && coversAny(name, gone))
                         .ifPresent(name -> found.add(new Cover(origin, name, listed.size())));
             }
         }
@@ -128,7 +131,7 @@ final class MergeRecovery implements Job {
         });
     }
 
-    /** Another history can have other records at the same offsets, so the batches must match the run in size and time. Blocks. */
+    /** Returns nothing if the cover lacks the run's batches. Blocks. */
     private Optional<RemoteObject> put(ObjectStore store, Cover cover, List<RemoteObject> run, long nonce)
             throws ObjectStoreException {
         leader.requireCurrent();
@@ -140,19 +143,29 @@ final class MergeRecovery implements Job {
                 run.get(0).baseOffset(), (int) cover.size(), services.settings().objectBytes());
         long endOffset = run.get(run.size() - 1).endOffset();
         merger.add(source, endOffset);
-        long dataBytes = run.stream()
-                .mapToLong(object -> object.size() - object.indexBytes())
-                .sum();
-        if (merger.endOffset() != endOffset || merger.dataBytes() != dataBytes) {
+        if (merger.endOffset() != endOffset) {
             return Optional.empty();
         }
         ObjectMerger.Merged merged =
                 merger.finish(leader.origin(), leader.term(), nonce, max(run, RemoteObject::uploadedMs));
-        if (merged.object().maxTimestamp() != max(run, RemoteObject::maxTimestamp)) {
+        if (!isCopyOf(run, merged.object(), cover)) {
             return Optional.empty();
         }
         store.put(merged.object().key(), merged.content());
         return Optional.of(merged.object());
+    }
+
+    /**
+     * Another history can have other records at the same offsets, so the batches must match the run in size and time. A placeholder
+     * knows neither, but only its own object and later merges have at least its term.
+     */
+    private static boolean isCopyOf(List<RemoteObject> run, RemoteObject copy, Cover cover) {
+        if (run.stream().anyMatch(RemoteObject::isPlaceholder)) {
+            return cover.name().term() >= max(run, RemoteObject::term);
+        }
+        return copy.dataBytes()
+                        == run.stream().mapToLong(RemoteObject::dataBytes).sum()
+                && copy.maxTimestamp() == max(run, RemoteObject::maxTimestamp);
     }
 
     private static long max(List<RemoteObject> run, ToLongFunction<RemoteObject> field) {

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * not the disk, and leaves the replaced objects to the sweeps; see {@link ReplacedObjects}.
  */
 final class Merges implements Job {
-    /** A merge holds its object on the heap. */
-    static final int MAX_BYTES = 8 << 20;
-
     /** How many merges a broker runs at a time. */
     static final int MAX_RUNNING = 2;
 
@@ -124,7 +121,7 @@ final class Merges implements Job {
                 services.settings().mergeObjects(),
                 within(
                         replica.config().retentionBytes(),
-                        Math.min(MAX_BYTES, services.settings().objectBytes())),
+                        Math.min(MergeRule.MAX_BYTES, services.settings().objectBytes())),
                 within(replica.config().retentionMs(), MAX_SPAN_MS));
     }
 

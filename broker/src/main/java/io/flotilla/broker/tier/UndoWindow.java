@@ -2,8 +2,6 @@ package io.flotilla.broker.tier;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.flotilla.log.remote.ObjectName;
-import io.flotilla.log.remote.Origin;
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Revision;
@@ -15,7 +13,9 @@ import io.flotilla.broker.tier.undo.UndoList;
 import io.flotilla.broker.tier.undo.Undoable;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Manifest;
+import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
+import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.format.FormatGate;

@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
@@ -29,7 +29,7 @@ record MergeFixture(Clients clients) {
     void write() throws Exception {
         Cli cli = new Cli(clients);
         cli.out("topic create " + TOPIC + " -p 1 -c remote.storage.enable=true -c retention.ms=-1"
- + " -c segment.ms=1 -c local.retention.bytes=1");
+                + " -c segment.ms=1 -c local.retention.bytes=1");
         try (KafkaProducer<String, String> producer = clients.producer(Map.of())) {
             for (int i = 0; i < RECORDS.length; i++) {
                 long timestamp = TimeUnit.DAYS.toMillis(2L * Math.max(i, MERGED));
@@ -48,7 +48,8 @@ record MergeFixture(Clients clients) {
                     .getParent()
                     .getParent();
             try (Stream<Path> objects = Files.list(topic.resolve("0"))) {
-                assertThat(objects.flatMap(path -> ObjectName.parse(path.getFileName().toString()).stream()))
+                assertThat(objects.flatMap(
+                                path -> ObjectName.parse(path.getFileName().toString()).stream()))
                         .anyMatch(name -> name.baseOffset() == 1 && name.endOffset() == MERGED + 1);
             }
         }

@@ -3,6 +3,7 @@ package io.flotilla.log.remote;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Which objects hold a partition's older records. Immutable, so any thread may use it.
@@ -134,6 +135,16 @@ public record Manifest(
         List<EpochStart> keptEpochs =
                 epochs.stream().filter(start -> start.offset() < end).toList();
         return new Manifest(entryIndex, entryTerm, kept, keptEpochs, end, Math.min(localStartOffset, end));
+    }
+
+    /** Prepares a {@link #rewind} to an offset within a merged object, so that a placeholder keeps that object's earlier records. */
+    Manifest splitAt(long offset) {
+        return find(offset)
+                .filter(object -> object.baseOffset() < offset && object.name().isMerged())
+                .map(object ->
+                        withObjects(Stream.concat(below(offset).stream(), Stream.of(object.placeholderBelow(offset)))
+                                .toList()))
+                .orElse(this);
     }
 
     private Manifest with(long entryIndex, int entryTerm, ManifestChange.Uploaded uploaded) {

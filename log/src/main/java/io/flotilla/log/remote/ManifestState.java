@@ -43,6 +43,7 @@ public final class ManifestState {
     /**
      * Notes the entry that opens a term. If it takes the place of entries that the manifest reflects, an unsafe recovery has given them
      * up, and new records will reuse the offsets from here on. The manifest then forgets the objects that hold those offsets.
+     * If that takes a merged object whose earlier records the segments lack, a placeholder keeps those.
      *
      * @param offset the offset of the term's first record
      * @param firstLocalOffset where the log's first segment starts
@@ -53,8 +54,11 @@ public final class ManifestState {
         if (index > committed.index() || term <= committed.term()) {
             return false;
         }
-        boolean leavesGap = committed.rewind(index, term, offset).endOffset() < firstLocalOffset;
-        pending.add(new Pending(index, manifest -> manifest.rewind(index, term, leavesGap ? 0 : offset)));
+        UnaryOperator<Manifest> whole = manifest -> manifest.rewind(index, term, offset);
+        UnaryOperator<Manifest> split = manifest -> manifest.splitAt(offset).rewind(index, term, offset);
+        UnaryOperator<Manifest> rewind = whole.apply(committed).endOffset() < firstLocalOffset ? split : whole;
+        boolean leavesGap = rewind.apply(committed).endOffset() < firstLocalOffset;
+        pending.add(new Pending(index, leavesGap ? manifest -> manifest.rewind(index, term, 0) : rewind));
         return leavesGap;
     }
 

@@ -16,6 +16,9 @@ public record MergeRule(int minObjects, long maxBytes, long maxSpanMs) {
     /** Each object costs a request, and the partition's uploads wait for a merge. */
     public static final int MAX_OBJECTS = 128;
 
+    /** The upper limit of {@link #maxBytes}, because a merge holds its object on the heap. */
+    public static final int MAX_BYTES = 8 << 20;
+
     private static final int GROWTH = 4;
 
     /**

@@ -12,10 +12,23 @@ import java.util.regex.Pattern;
  * @param baseOffset offset of the first record
  * @param endOffset offset after the last record
  * @param term the term of the leader that uploaded the object
- * @param nonce a random number
+ * @param nonce a random number; that of a merged object begins with {@code f01d}
  */
 public record ObjectName(long baseOffset, long endOffset, int term, long nonce) {
     private static final Pattern FORM = Pattern.compile("(\\d{20})-(\\d{20})-(\\d{1,10})-([0-9a-f]{16})\\.records");
+
+    private static final long MERGED_MARK = 0xf01d;
+    private static final int MARK_BITS = 16;
+
+    /** Turns a random number into the nonce of a merged object. */
+    public static long mergedNonce(long random) {
+        return MERGED_MARK << (Long.SIZE - MARK_BITS) | random >>> MARK_BITS;
+    }
+
+    /** Whether a merge wrote the object. One upload in 65,536 has the mark by chance. */
+    public boolean isMerged() {
+        return nonce >>> (Long.SIZE - MARK_BITS) == MERGED_MARK;
+    }
 
     /** Reads a name; empty if it is not that of an object with records. */
     public static Optional<ObjectName> parse(String name) {

@@ -47,9 +47,25 @@ public record RemoteObject(
         return origin.copyPrefix() + name();
     }
 
+    /** The bytes of its batches. */
+    public long dataBytes() {
+        return size - indexBytes;
+    }
+
     /** The time from which {@code retention.ms} counts. */
     public long newestMs() {
         return maxTimestamp >= 0 ? maxTimestamp : uploadedMs;
+    }
+
+    /** Returns an entry for this object's offsets below another. No object has its key, so a leader must replace it with a copy. */
+    RemoteObject placeholderBelow(long offset) {
+        return new RemoteObject(
+                origin, baseOffset, offset, term, nonce, indexBytes, indexBytes, maxTimestamp, uploadedMs);
+    }
+
+    /** Whether it stands for the start of a merged object within which a forced recovery ended. It has no size of its own. */
+    public boolean isPlaceholder() {
+        return dataBytes() == 0;
     }
 
     /** Returns a view of those objects of a sorted list that end after an offset. */

@@ -152,7 +152,9 @@ public final class TierOracle {
         for (RemoteObject object : truth.needed()) {
             if (next < 0 ? object.baseOffset() > truth.logStart : object.baseOffset() != next) {
                 return "has a gap or an overlap before " + object.key();
-            } else if (!store.objects().containsKey(object.key()) && !store.hasExpired(object.key())) {
+            } else if (!object.isPlaceholder()
+                    && !store.objects().containsKey(object.key())
+                    && !store.hasExpired(object.key())) {
                 return "names " + object.key() + ", which is not in the store";
             }
             next = object.endOffset();

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +39,14 @@ public final class Download implements Closeable {
     private final LogBuilder log;
     private final RestoredHistory history;
     private final ObjectScan scan;
+    private final MergedSources merged;
     private final List<String> losses = new ArrayList<>();
 
     /** A hash of all corrupt ranges so far. */
     private UUID gaps = new UUID(0, 0);
+
+    /** What the scan has returned, while the search for its merged object can still fail. */
+    private @Nullable Piece pending;
 
     private long bytes;
     private long pauseMs;
@@ -53,13 +58,15 @@ public final class Download implements Closeable {
             LogBuilder log,
             RestorePoint base,
             Generations generations,
-            ObjectScan scan) {
+            ObjectScan scan,
+            MergedSources merged) {
         this.id = id;
         this.directory = directory;
         this.log = log;
         this.base = base;
         this.generations = generations;
         this.scan = scan;
+        this.merged = merged;
         this.history = new RestoredHistory(log, base.copy().joined());
     }
 
@@ -70,22 +77,26 @@ public final class Download implements Closeable {
      * @throws ObjectStoreException if the store fails; unlike after other failures, the download can continue
      */
     public Progress step(int window) throws IOException {
-        Piece piece = scan.next(window);
+        Piece piece = next(window);
         if (piece == null) {
             return finish();
         } else if (piece instanceof Piece.Batches batches) {
             bytes += batches.bytes().remaining();
             pauseMs = directory.background().record(batches.bytes().remaining());
-        } else if (piece instanceof Piece.Lost lost) {
-            if (lost.cause() == Piece.Cause.MISSING) {
-                throw new IOException(lost.reason());
-            }
-            if (lost.cause() == Piece.Cause.CORRUPT) {
-                addGap(lost);
-            }
+        } else if (piece instanceof Piece.Lost lost && lost.cause() == Piece.Cause.CORRUPT) {
+            addGap(lost);
         }
         history.add(piece);
         return Progress.RUNNING;
+    }
+
+    private @Nullable Piece next(int window) throws IOException {
+        pending = pending == null ? scan.next(window) : pending;
+        Piece piece = pending instanceof Piece.Lost lost && lost.cause() == Piece.Cause.MISSING
+                ? merged.read(lost).orElseThrow(() -> new IOException(lost.reason()))
+                : pending;
+        pending = null;
+        return piece;
     }
 
     private void addGap(Piece.Lost lost) {

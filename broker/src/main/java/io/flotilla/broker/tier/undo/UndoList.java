@@ -1,8 +1,8 @@
 package io.flotilla.broker.tier.undo;
 
-import io.flotilla.log.remote.ObjectName;
 import io.flotilla.broker.tier.backup.Folders;
 import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;
@@ -101,8 +101,11 @@ public record UndoList(List<DeletedRange> ranges) {
     /** Whether a range names this tiered object. It searches by offset, and so costs little in a long list. */
     public boolean names(Origin origin, ObjectName name) {
         for (DeletedRange range : ranges) {
-            List<RemoteObject> rest = range.tiered() ? RemoteObject.endingAfter(range.objects(), name.baseOffset()) : List.of();
-            if (!rest.isEmpty() && rest.get(0).name().equals(name) && rest.get(0).origin().equals(origin)) {
+            List<RemoteObject> rest =
+                    range.tiered() ? RemoteObject.endingAfter(range.objects(), name.baseOffset()) : List.of();
+            if (!rest.isEmpty()
+                    && rest.get(0).name().equals(name)
+                    && rest.get(0).origin().equals(origin)) {
                 return true;
             }
         }

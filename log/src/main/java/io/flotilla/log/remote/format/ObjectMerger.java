@@ -3,6 +3,7 @@ package io.flotilla.log.remote.format;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.remote.EpochStart;
+import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
@@ -111,7 +112,7 @@ public final class ObjectMerger {
                 index.baseOffset(),
                 nextOffset,
                 term,
-                nonce,
+                ObjectName.mergedNonce(nonce),
                 bytes.length,
                 encoded.length,
                 index.maxTimestamp(),

@@ -115,7 +115,11 @@ class ObjectFormatTest {
         ObjectMerger.Merged merged = merger.finish(ORIGIN, 2, 0, 0);
 
         PreparedObject expected = prepare(2, 12, 16);
-        assertThat(merged.object()).isEqualTo(expected.object());
+        assertThat(merged.object())
+                .usingRecursiveComparison()
+                .ignoringFields("nonce")
+                .isEqualTo(expected.object());
+        assertThat(merged.object().name().isMerged()).isTrue();
         assertThat(merged.content().open()).hasSameContentAs(expected.open());
     }
 
