@@ -1,10 +1,10 @@
 # Changes a mirror link or the stage of its topics. Repeating a request changes nothing more.
-# Answered by the metadata leader. Needs ALTER on the cluster.
+# Answered by the metadata leader. Needs ALTER on the cluster, and DELETE on the topics that it copies again.
 api 32080 AlterMirror versions 0 flexible 0+ forCommands onController
 request
   link            string
-  action          int8             # 0 create, 1 update, 2 pause, 3 resume, 4 delete, 5 promote, 6 cancel a promotion, 7 fail over, 8 hold a promotion, 9 end a trial
-  topics          string? = null   # create, update: what to mirror; 5 to 8: which mirrors. Null: unchanged, or all
+  action          int8             # 0 create, 1 update, 2 pause, 3 resume, 4 delete, 5 promote, 6 cancel a promotion, 7 fail over, 8 hold a promotion, 9 end a trial, 10 copy again
+  topics          string? = null   # create, update: what to mirror; 5 to 8 and 10: which topics. Null: unchanged, or all
   groups          string? = null   # create, update. Null: none, or unchanged. Empty: none
   acls            int8 = -1        # create, update: 1 copies ACLs, 0 does not. -1: 0, or unchanged
   bytesPerSecond  int64            # create, update: -1 for no limit. 0: no limit, or unchanged

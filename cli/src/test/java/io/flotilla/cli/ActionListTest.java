@@ -18,6 +18,9 @@ class ActionListTest {
     /** It needs a lost majority, so {@link MetadataRecoveryTest} checks its preview. */
     private static final String RECOVER = "partition recover";
 
+    /** It needs a second cluster, so {@code StandbyTest} checks its preview. */
+    private static final String RECOPY = "mirror recopy";
+
     private static final String HARMLESS_COMMANDS = """
             # They only read.
             cluster health, cluster config get, cluster pids, cluster status, broker list, topic verify-remote, topic verify-table
@@ -55,7 +58,7 @@ class ActionListTest {
     @Test
     void everyCommandHasAPreviewOrDeletesNothing() {
         List<String> commands = leaves(Flotilla.commandTree()).toList();
-        Set<String> previewed = Stream.concat(DeletingActionsTest.commandLines(), Stream.of(RECOVER))
+        Set<String> previewed = Stream.concat(DeletingActionsTest.commandLines(), Stream.of(RECOVER, RECOPY))
                 .map(line -> commands.stream()
                         .filter(command -> (line + " ").startsWith(command + " "))
                         .findFirst()

@@ -19,7 +19,9 @@ public enum MirrorAction {
     /** Starts a promotion, but opens no topic before {@link #PROMOTE}. */
     HOLD_PROMOTION(8),
     /** The applications stay here, so the source may fall behind. */
-    END_TRIAL(9);
+    END_TRIAL(9),
+    /** Replaces topics that cannot mirror back with new mirrors. */
+    RECOPY(10);
 
     private final byte code;
 

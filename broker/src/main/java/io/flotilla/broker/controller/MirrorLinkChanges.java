@@ -86,7 +86,7 @@ public final class MirrorLinkChanges {
                         action == MirrorAction.HOLD_PROMOTION);
             case CANCEL -> cancel(select(name, selected));
             case FAILOVER -> failOver(name, select(name, selected));
-            case CREATE, UPDATE -> throw new IllegalArgumentException(action + " needs the source's answers");
+            case CREATE, UPDATE, RECOPY -> throw new IllegalArgumentException(action + " needs the source's answers");
         });
     }
 

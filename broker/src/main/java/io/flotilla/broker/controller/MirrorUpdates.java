@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.config.properties.RetentionHold;
@@ -8,6 +9,7 @@ import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.controller.rules.TopicPolicy;
+import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataState;
@@ -32,6 +34,7 @@ import io.flotilla.wire.message.ClusterPartitionsRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +43,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -89,7 +93,41 @@ public final class MirrorUpdates {
         if (!isRunning(link) || link.retiredTopics().contains(source.name())) {
             return Outcome.read(Optional.empty());
         }
-        TopicCreation creation = creations.get();
+        return create(creations.get(), link, source, settingsOf(settings, Map.of()));
+    }
+
+    /**
+     * Deletes a topic and creates a mirror of its name in one batch, so that the operator's settings cannot get lost in between.
+     * Answers why it did not.
+     */
+    public Outcome<Optional<String>> recopy(
+            MirrorLink link, TopicInfo local, SourceTopic source, MirroredSettings settings, Permissions permissions) {
+        if (!isRunning(link) || !local.equals(state.topicsById.get(local.id()))) {
+            return Outcome.read(Optional.of("the link is paused, or it or the topic has just changed"));
+        }
+        List<MachineRecord> records = new ArrayList<>();
+        try {
+            records.addAll(new TopicDeletion(state, config, layers, permissions).beforeRecopy(local.id()));
+        } catch (Refusal refusal) {
+            return Outcome.read(Optional.of(String.valueOf(refusal.getMessage())));
+        }
+        // Deleting a topic that this link once promoted retires its name.
+        records.add(RecordType.encode(link.toRecord()));
+        Map<String, String> own = new HashMap<>(local.configs());
+        // The operator had to lift the protection for this, so the source's applies again.
+        own.remove(DeletionProtection.NAME);
+        SourceTopic shape = new SourceTopic(
+                source.name(),
+                source.id(),
+                source.partitions(),
+                local.targets().get(0).size());
+        Outcome<Optional<String>> created = create(creations.get().replacing(), link, shape, settingsOf(settings, own));
+        records.addAll(created.records());
+        return created.response().isPresent() ? created : new Outcome<>(records, Optional.empty());
+    }
+
+    private Outcome<Optional<String>> create(
+            TopicCreation creation, MirrorLink link, SourceTopic source, Map<String, String> settings) {
         UUID id = creation.newId();
         MirrorTopic mirror = new MirrorTopic(
                 id,
@@ -106,7 +144,7 @@ public final class MirrorUpdates {
                 .name(source.name())
                 .numPartitions(source.partitions())
                 .replicationFactor((short) replicationFactor(source.replicationFactor()))
-                .configs(settingsOf(settings, Map.of()).entrySet().stream()
+                .configs(settings.entrySet().stream()
                         .map(entry -> new CreateTopicsRequest.Config(entry.getKey(), entry.getValue()))
                         .toList())
                 .build();
@@ -200,17 +238,27 @@ public final class MirrorUpdates {
                 changed);
     }
 
+    /** Makes the ACLs that both clusters have a link's own after they swap roles, so that later revocations reach this one. Answers how many. */
+    public Outcome<Integer> claimAcls(String link, Set<Acl> source) {
+        List<MachineRecord> records = source.stream()
+                .filter(acl -> state.acls.all().contains(acl) && !state.mirroredAcls.containsKey(acl))
+                .filter(acl -> state.mirrors.link(link) != null)
+                .map(acl -> RecordType.encode(AclRecords.added(acl, link)))
+                .toList();
+        return Outcome.ofMany(records, records.size());
+    }
+
     /** Adds the source's ACLs, and removes those that this link copied and the source no longer has. Answers what it leaves out. */
     public Outcome<List<MirroredAcls.Skipped>> followAcls(MirrorLink link, Set<Acl> source) {
         if (!isRunning(link)) {
             return Outcome.read(List.of());
         }
-        if (!link.retiredTopics().isEmpty()
-                || state.mirrors.topicsOf(link.name()).stream()
-                        .anyMatch(topic -> topic.stage() != MirrorStage.MIRRORING)) {
-            // The operator now denies writes at the source, which must not deny them here.
+        FrozenAcls frozen = new FrozenAcls(state, link);
+        if (frozen.containsAll()) {
             return Outcome.read(List.of(new MirroredAcls.Skipped(
-                    "*", "a link follows no ACLs once a promotion has begun", "change them on both clusters")));
+                    "*",
+                    "a link follows no ACLs once all its topics are promoted or draining",
+                    "change them on both clusters")));
         }
         List<MirroredAcls.Skipped> skipped = new ArrayList<>();
         List<Acl> added = new ArrayList<>();
@@ -224,7 +272,10 @@ public final class MirrorUpdates {
                 added.add(acl);
             }
         }
-        List<Acl> removed = removable(link, source, added, skipped);
+        SortedSet<Acl> gone = new TreeSet<>(state.aclsOf(link.name()));
+        gone.removeIf(source::contains);
+        withhold(frozen, added, gone, skipped);
+        List<Acl> removed = removable(gone, added, skipped);
         // What restricts comes first, so that no part of the change grants more than the whole.
         Stream<ClusterAclRecord> changes = Stream.of(
                         added.stream().filter(acl -> !acl.allows()).map(acl -> AclRecords.added(acl, link.name())),
@@ -236,9 +287,30 @@ public final class MirrorUpdates {
                 changes.limit(MAX_ACL_CHANGES).map(RecordType::encode).toList(), skipped);
     }
 
-    private List<Acl> removable(MirrorLink link, Set<Acl> source, List<Acl> added, List<MirroredAcls.Skipped> skipped) {
-        SortedSet<Acl> gone = new TreeSet<>(state.aclsOf(link.name()));
-        gone.removeIf(source::contains);
+    /** Takes the frozen ACLs out of the changes, and with them each allowance that would grant too much without a frozen denial. */
+    private static void withhold(
+            FrozenAcls frozen, List<Acl> added, Set<Acl> gone, List<MirroredAcls.Skipped> skipped) {
+        List<Acl> denials = added.stream()
+                .filter(acl -> !acl.allows() && frozen.contains(acl))
+                .toList();
+        Predicate<Acl> held = acl -> frozen.contains(acl)
+                || (acl.allows() && denials.stream().anyMatch(denial -> MirroredAcls.restricts(denial, acl)));
+        String reason = " it, but that may affect the applications of promoted topics";
+        added.stream()
+                .filter(held)
+                .forEach(acl -> skipped.add(new MirroredAcls.Skipped(
+                        MirroredAcls.describe(acl), "the source added" + reason, "create it if it applies here too")));
+        gone.stream()
+                .filter(frozen::contains)
+                .forEach(acl -> skipped.add(new MirroredAcls.Skipped(
+                        MirroredAcls.describe(acl),
+                        "the source removed" + reason,
+                        "delete it if that applies here too")));
+        added.removeIf(held);
+        gone.removeIf(frozen::contains);
+    }
+
+    private List<Acl> removable(Set<Acl> gone, List<Acl> added, List<MirroredAcls.Skipped> skipped) {
         if (gone.isEmpty() || !config.get(AuthorizerProperties.ALLOW_UNPROTECTED)) {
             return List.copyOf(gone);
         }

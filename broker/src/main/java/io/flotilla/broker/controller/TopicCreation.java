@@ -67,6 +67,8 @@ final class TopicCreation {
     /** A restore must not wait for the schema registry or an Iceberg catalog: consumers need neither. */
     private boolean restoring;
 
+    private boolean replacing;
+
     TopicCreation(
             MetadataState state,
             BrokerConfig config,
@@ -122,6 +124,12 @@ final class TopicCreation {
         return createAfter(restore, restore.topicId(), topic, validateOnly, policy);
     }
 
+    /** Lets the new topic take the name of one that the caller deletes earlier in the same batch. */
+    TopicCreation replacing() {
+        replacing = true;
+        return this;
+    }
+
     /** Creates a topic in one batch behind a record about its id. It copies an existing topic, so no topic rule applies. */
     Outcome<CreateTopicsResponse.Topic> createAfter(
             Message first, UUID id, CreateTopicsRequest.Topic topic, boolean validateOnly) {
@@ -145,7 +153,9 @@ final class TopicCreation {
             MutationQuota quota,
             TopicPolicy policy) {
         try {
-            checkName(topic.name());
+            if (!replacing) {
+                checkName(topic.name());
+            }
             // Before the settings, whose checks would take seconds for the rest of a very long request.
             planner.checkRequestLimit(1);
             SortedMap<String, String> configs = configs(topic);

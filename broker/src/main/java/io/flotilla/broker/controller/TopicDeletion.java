@@ -85,23 +85,35 @@ final class TopicDeletion {
             if (mayDeleteAll || permissions.has(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
                 result.name(topic.name());
             }
-            checkDeletable(topic);
+            checkDeletable(topic, false);
             result.name(topic.name()).topicId(topic.id());
             if (all.contains(new DeleteTopicsRequest.Topic(topic.name(), Message.ZERO_UUID))
                     && all.contains(new DeleteTopicsRequest.Topic(null, topic.id()))) {
                 throw Duplicates.refusal("topic " + topic.name());
             }
             Refusal.unlessWithin(quota, topic.partitions());
-            records.add(RecordType.encode(new ClusterTopicRemovalRecord(topic.id())));
-            if (mayHaveObjects(topic)) {
-                records.add(RecordType.encode(
-                        new ClusterRemoteDeletionRecord(topic.id(), false, keepsObjects(topic), Message.ZERO_UUID)));
-            }
+            remove(topic);
             return result.build();
         } catch (Refusal refusal) {
             return result.errorCode(refusal.code())
                     .errorMessage(refusal.getMessage())
                     .build();
+        }
+    }
+
+    /** Returns the records that delete a topic whose name a mirror takes in the same batch, or throws {@link Refusal}. */
+    List<MachineRecord> beforeRecopy(UUID id) {
+        TopicInfo topic = find(null, id);
+        checkDeletable(topic, true);
+        remove(topic);
+        return records;
+    }
+
+    private void remove(TopicInfo topic) {
+        records.add(RecordType.encode(new ClusterTopicRemovalRecord(topic.id())));
+        if (mayHaveObjects(topic)) {
+            records.add(RecordType.encode(
+                    new ClusterRemoteDeletionRecord(topic.id(), false, keepsObjects(topic), Message.ZERO_UUID)));
         }
     }
 
@@ -140,11 +152,12 @@ final class TopicDeletion {
         return topic;
     }
 
-    private void checkDeletable(TopicInfo topic) {
+    private void checkDeletable(TopicInfo topic, boolean recopied) {
         require(Operation.DELETE, topic.name());
         // The source still has the schemas of a mirror.
         MirrorTopic mirror = state.mirrors.topic(topic.id());
         if (SchemasTopic.isReserved(topic, state.featureSupport.values())
+                && !recopied
                 && (mirror == null || !mirror.stage().copies())) {
             throw new Refusal(ErrorCode.POLICY_VIOLATION, SchemasTopic.RESERVED + ", and cannot be deleted");
         }

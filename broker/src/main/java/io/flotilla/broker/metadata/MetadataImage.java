@@ -143,6 +143,11 @@ public final class MetadataImage {
         return topic.name().equals(TopicNames.SCHEMAS) && SchemasTopic.isReserved(topic, featureSupport.values());
     }
 
+    /** Whether any registered broker serves the schema registry. */
+    public boolean servesSchemas() {
+        return SchemasTopic.isReserved(TopicNames.SCHEMAS, featureSupport.values());
+    }
+
     /** The brokers that vote in the metadata group; empty before the first broker has registered. */
     public List<Integer> metadataVoters() {
         return metadataVoters;

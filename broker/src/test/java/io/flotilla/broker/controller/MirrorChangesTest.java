@@ -19,6 +19,7 @@ import io.flotilla.broker.metadata.security.AclRecords;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
@@ -213,6 +214,44 @@ class MirrorChangesTest {
 
         assertThat(followAcls(acl("orders", "alice", false))).hasSize(1);
         assertThat(controller.image().acls().all()).isEmpty();
+    }
+
+    @Test
+    void aPromotionOfSomeTopicsFreezesOnlyWhatTheirApplicationsUse() {
+        mirror("old", "orders");
+        Acl shop = acl("orders", "shop", true);
+        followAcls(shop, groupAcl("shop", true), groupAcl("leaver", true));
+        act(MirrorAction.PROMOTE);
+        mirror("old", "payments");
+        Acl newcomer = acl("payments", "newcomer", true);
+
+        assertThat(followAcls(
+                        groupAcl("shop", false), acl("*", "clerk", false), acl("payments", "clerk", true), newcomer))
+                .hasSize(5);
+        assertThat(controller.image().acls().all()).containsExactlyInAnyOrder(shop, groupAcl("shop", true), newcomer);
+    }
+
+    private static Acl groupAcl(String user, boolean allows) {
+        return new Acl(
+                new ResourcePattern(ResourceType.GROUP, false, "billing"),
+                Principal.user(user),
+                "*",
+                Operation.READ,
+                allows);
+    }
+
+    @Test
+    void aRecopyKeepsTheReplicationFactorAndRetiresNoName() {
+        mirror("old", "orders");
+        act(MirrorAction.FAILOVER);
+        var local = controller.image().topic("orders");
+        var source = new SourceTopic("orders", new UUID(2, 2), 2, 1);
+
+        controller.run(
+                machine -> machine.mirrorUpdates().recopy(link("old"), local, source, NO_SETTINGS, Permissions.ALL));
+        assertThat(orders().stage()).isEqualTo(MirrorStage.MIRRORING);
+        assertThat(controller.image().topic("orders").replicas()).allMatch(replicas -> replicas.size() == 3);
+        assertThat(link("old").retiredTopics()).isEmpty();
     }
 
     @Test

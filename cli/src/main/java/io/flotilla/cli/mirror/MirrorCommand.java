@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
             VerifyCommand.class,
             PromoteCommand.class,
             FailoverCommand.class,
+            RecopyCommand.class,
             ReturnCommand.class,
         })
 public final class MirrorCommand implements Runnable {

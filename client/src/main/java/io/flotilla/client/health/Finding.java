@@ -96,6 +96,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         MIRROR_SOURCE_IN_USE(
                 Severity.WARNING, "Move the source's clients, and then delete the link; see docs/start/migration.md."),
         MIRROR_GROUP_SPLIT(Severity.WARNING, "They process records twice. `flotilla mirror status` says what to do."),
+        MIRROR_INCOMPLETE(Severity.WARNING, "A failover would lack them. `flotilla mirror status` says what to do."),
         MIRROR_RETURN_BEHIND(
                 Severity.WARNING,
                 "Fix the cause and keep `flotilla mirror return --follow` running, or stay here with `flotilla mirror end-trial NAME`."),

@@ -41,6 +41,8 @@ final class MirrorChecks {
                                 Kind.MIRROR_SOURCE_IN_USE,
                                 "groups have read promoted topics at the source"),
                         hazards(link, "split_group", Kind.MIRROR_GROUP_SPLIT, "groups have worked on both clusters"),
+                        hazards(link, "waiting_topic", Kind.MIRROR_INCOMPLETE, "topics have no mirror"),
+                        hazards(link, "missing_denial", Kind.MIRROR_INCOMPLETE, "denials are not copied"),
                         PartitionChecks.about(
                                 Kind.MIRROR_STOPPED, name + " has stopped copying", in(link, MirrorState.STOPPED)),
                         PartitionChecks.about(

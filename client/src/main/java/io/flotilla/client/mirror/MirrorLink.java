@@ -132,7 +132,7 @@ public record MirrorLink(
     public List<String> warnings() {
         return hazards.stream()
                 .filter(hazard ->
-                        !hazard.kind().equals("late_records") && !hazard.kind().equals(RETURN_BEHIND))
+                        !Set.of("late_records", "waiting_topic", RETURN_BEHIND).contains(hazard.kind()))
                 .map(Hazard::message)
                 .toList();
     }

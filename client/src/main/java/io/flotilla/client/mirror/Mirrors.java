@@ -52,7 +52,9 @@ public final class Mirrors {
         /** Starts a promotion, but opens no topic before {@link #PROMOTE}. */
         HOLD_PROMOTION(8, "holding the promotion of"),
         /** Stops the warnings about the way back to Kafka. */
-        END_TRIAL(9, "ending the trial of");
+        END_TRIAL(9, "ending the trial of"),
+        /** Replaces topics that cannot mirror back with new mirrors. */
+        RECOPY(10, "copying again the topics of");
 
         private final byte code;
         private final String doing;

@@ -92,7 +92,7 @@ final class SchemaMirrorTest {
 
         here.out("mirror promote old --yes");
         Await.untilAsserted(
-                () -> assertThat(id(target.register("new-value", "New"))).isEqualTo(highest + 1));
+                () -> assertThat(id(target.register("new-value", "New"))).isGreaterThan(highest));
         assertThat(here.out("consume orders --from-beginning --until-end").lines())
                 .containsExactly("from before validation", "without a schema");
         assertThat(here.reading("text\n").failure("produce orders")).contains("has no schema id");

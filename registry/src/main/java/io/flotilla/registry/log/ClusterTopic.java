@@ -21,6 +21,7 @@ import io.flotilla.wire.message.ReadStateLogResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The topic {@code _schemas} of this broker's cluster. */
 public final class ClusterTopic implements Topic {
@@ -73,7 +74,15 @@ public final class ClusterTopic implements Topic {
         boolean restored = !mirrored
                 && image.restoreOf(topic.id()) != null
                 && image.features().allows(FormatGate.STATE_BACKUPS);
-        return Optional.of(new Location(topic.id(), leader, mirrored, restored));
+        return Optional.of(new Location(topic.id(), leader, mirrored, restored, takeovers(image, mirror)));
+    }
+
+    /** Mirrored records name the source's ids even if no link has copied its schemas. */
+    private static int takeovers(MetadataImage image, @Nullable MirrorTopic schemas) {
+        if (schemas == null) {
+            return image.mirrors().topics().isEmpty() ? 0 : 1;
+        }
+        return schemas.stage() == MirrorStage.PROMOTED ? schemas.generation() + 1 : 0;
     }
 
     @Override

@@ -32,6 +32,10 @@ public final class Follower {
         boolean isIn(Topic.Location topic) {
             return location != null && location.id().equals(topic.id());
         }
+
+        int takeoversIn(Topic.Location topic) {
+            return location != null && isIn(topic) ? location.takeovers() : 0;
+        }
     }
 
     private record Caller(CompletableFuture<Position> result, long deadline) {}
@@ -56,7 +60,7 @@ public final class Follower {
         this.startedMs = thread.clock().millis();
     }
 
-    /** The state that this broker found after its start or after the log lost records; otherwise null. Call on the store's thread. */
+    /** The state that this broker found after its start, a failover or a loss of records; otherwise null. Call on the store's thread. */
     @Nullable
     RegistryState inherited() {
         return inherited;
@@ -188,7 +192,8 @@ public final class Follower {
             }
             RegistryState state = builder.build();
             Position known = current;
-            if (known == null ? hasRecordsBeforeStart : known.isIn(location) && end < known.endOffset()) {
+            boolean restored = known == null ? hasRecordsBeforeStart : known.isIn(location) && end < known.endOffset();
+            if (restored || location.takeovers() > (known == null ? 0 : known.takeoversIn(location))) {
                 inherited = state;
             }
             return completedFuture(new Position(state, location, replay.next(), response.maxBatchBytes()));

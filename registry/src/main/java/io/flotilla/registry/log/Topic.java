@@ -14,8 +14,9 @@ public interface Topic {
      * @param leader a broker's id
      * @param mirrored whether it is a mirror that is not promoted yet
      * @param restored whether it came from a backup as a plain topic, which reserves no ids
+     * @param takeovers rises whenever this cluster takes over records whose schema ids another registry gave; 0 if it never has
      */
-    record Location(UUID id, int leader, boolean mirrored, boolean restored) {}
+    record Location(UUID id, int leader, boolean mirrored, boolean restored, int takeovers) {}
 
     /**
      * Finds the topic.

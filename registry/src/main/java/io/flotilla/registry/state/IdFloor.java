@@ -3,7 +3,7 @@ package io.flotilla.registry.state;
 import java.time.Instant;
 
 /**
- * Where schema ids continue after a restart. The topic may have been restored from a snapshot, and clients and records still name the
+ * Where schema ids continue after a restart or a failover. The topic may be a snapshot or a lagging mirror, and clients and records still name the
  * ids that it lost. Those lie below the clock's floor, unless the registry gave more than one id a second on average.
  */
 public final class IdFloor {

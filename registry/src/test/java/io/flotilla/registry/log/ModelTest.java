@@ -201,7 +201,7 @@ class ModelTest {
 
         @Override
         public CompletableFuture<Optional<Location>> locate() {
-            return completedFuture(Optional.of(new Location(new UUID(0, 1), 0, mirrored, false)));
+            return completedFuture(Optional.of(new Location(new UUID(0, 1), 0, mirrored, false, 0)));
         }
 
         @Override

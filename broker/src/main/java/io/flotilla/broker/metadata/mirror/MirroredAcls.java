@@ -10,6 +10,7 @@ import io.flotilla.wire.message.DescribeAclsResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -70,6 +71,23 @@ public record MirroredAcls(SortedSet<Acl> copied, List<Skipped> ignored, List<Sk
                 && overlap(acl.pattern(), new ResourcePattern(ResourceType.TOPIC, false, topic));
     }
 
+    /** Whether the ACL applies to one of these topics. */
+    public static boolean coversAny(Acl acl, NavigableSet<String> topics) {
+        String nearest = topics.ceiling(acl.pattern().name());
+        return (nearest != null && coversTopic(acl, nearest))
+                || (!topics.isEmpty() && coversTopic(acl, topics.first()));
+    }
+
+    /** Whether an allowance may grant too much without this denial. */
+    public static boolean restricts(Acl denial, Acl allowance) {
+        return new LostDenial(
+                        denial.pattern().type().code(),
+                        denial.pattern().prefixed(),
+                        denial.pattern().name(),
+                        denial.principal().toString())
+                .restricts(allowance);
+    }
+
     private void judge(
             DescribeAclsResponse.Resource resource,
             DescribeAclsResponse.Acl entry,
@@ -118,7 +136,11 @@ public record MirroredAcls(SortedSet<Acl> copied, List<Skipped> ignored, List<Sk
         }
         refused.add(refusal);
         if (entry.permissionType() != ALLOW) {
-            lost.add(new LostDenial(resource, entry.principal()));
+            lost.add(new LostDenial(
+                    resource.resourceType(),
+                    resource.patternType() != LITERAL,
+                    resource.resourceName(),
+                    entry.principal()));
         }
     }
 
@@ -138,7 +160,7 @@ public record MirroredAcls(SortedSet<Acl> copied, List<Skipped> ignored, List<Sk
     }
 
     /** A denial that is not copied. Whatever its operation, it counts against all, since some imply others. */
-    private record LostDenial(DescribeAclsResponse.Resource resource, String principal) {
+    private record LostDenial(byte resourceType, boolean prefixed, String name, String principal) {
         boolean restricts(Acl allowance) {
             ResourceType type = allowance.pattern().type();
             boolean otherUser = principal.startsWith("User:")
@@ -146,11 +168,9 @@ public record MirroredAcls(SortedSet<Acl> copied, List<Skipped> ignored, List<Sk
                     && allowance.principal().isUser()
                     && !allowance.principal().name().equals(ResourcePattern.WILDCARD)
                     && !principal.equals(allowance.principal().toString());
-            return type.code() == resource.resourceType()
+            return type.code() == resourceType
                     && !otherUser
-                    && overlap(
-                            allowance.pattern(),
-                            new ResourcePattern(type, resource.patternType() != LITERAL, resource.resourceName()));
+                    && overlap(allowance.pattern(), new ResourcePattern(type, prefixed, name));
         }
     }
 }

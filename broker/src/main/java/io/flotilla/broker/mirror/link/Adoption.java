@@ -1,22 +1,18 @@
 package io.flotilla.broker.mirror.link;
 
-import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
-import io.flotilla.wire.message.MeasureLagRequest;
-import io.flotilla.wire.message.MeasureLagResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
  * Finds the local topics that can mirror back: the source's topic was promoted from this very topic, and this one ends where that copy did.
- * Only an operator's request adopts a topic, because it stops taking writes.
+ * Only an operator's request adopts a topic, because it stops taking writes. Its leaders check their ends again once they refuse writes.
  */
 final class Adoption {
     private Adoption() {}
@@ -54,49 +50,5 @@ final class Adoption {
                 promotedAt,
                 false,
                 false));
-    }
-
-    /** Returns why the local topic cannot become this mirror. Its leaders check their ends again once they refuse writes. */
-    static CompletableFuture<Optional<String>> obstacle(LinkServices services, TopicInfo local, MirrorTopic mirror) {
-        if (local.partitions() != mirror.partitions()) {
-            return CompletableFuture.completedFuture(
-                    Optional.of("it has gained partitions since the source copied it; delete it to copy it again"));
-        }
-        // The lag behind offset 0 is the high watermark.
-        MeasureLagRequest request = new MeasureLagRequest(IntStream.range(0, local.partitions())
-                .mapToObj(partition -> MeasureLagRequest.Position.builder()
-                        .topicId(local.id())
-                        .partition(partition)
-                        .build())
-                .toList());
-        return Futures.gather(
-                        services.view().aliveBrokers(services.image()), broker -> services.ask(broker.id(), request))
-                .thenApply(responses -> IntStream.range(0, local.partitions())
-                        .mapToObj(partition -> compare(
-                                partition,
-                                end(responses, partition),
-                                mirror.adoptedAt().get(partition)))
-                        .flatMap(Optional::stream)
-                        .findFirst());
-    }
-
-    private static long end(List<Optional<MeasureLagResponse>> responses, int partition) {
-        return responses.stream()
-                .flatMap(Optional::stream)
-                .filter(response -> partition < response.lags().size())
-                .mapToLong(response -> response.lags().get(partition).records())
-                .max()
-                .orElse(-1);
-    }
-
-    private static Optional<String> compare(int partition, long end, long promotedAt) {
-        if (end < 0 || promotedAt < 0) {
-            return Optional.of("partition " + partition
-                    + " has no leader here or at the source; update the link's topics when it has");
-        }
-        return end == promotedAt
-                ? Optional.empty()
-                : Optional.of("partition " + partition + " ends at offset " + end + ", but the source was promoted at "
-                        + promotedAt + "; save what you need, and delete the topic to copy it again");
     }
 }

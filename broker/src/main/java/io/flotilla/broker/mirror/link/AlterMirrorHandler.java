@@ -67,7 +67,7 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
     public CompletableFuture<AlterMirrorResponse> handle(RequestContext context, AlterMirrorRequest request) {
         MirrorAction action = MirrorAction.of(request.action())
                 .orElseThrow(() -> new ApiException(
-                        ErrorCode.INVALID_REQUEST, "Unknown action " + request.action() + "; it must be 0 to 9"));
+                        ErrorCode.INVALID_REQUEST, "Unknown action " + request.action() + "; it must be 0 to 10"));
         if (!MirrorLinkProperties.NAME.matcher(request.link()).matches()) {
             throw new ApiException(
                     ErrorCode.INVALID_REQUEST, "The name of a link has 1 to 64 letters, digits, - and _");
@@ -77,9 +77,11 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
         }
         // An empty command first: it fails unless this broker leads, and afterwards the image has all earlier changes.
         return services.run(controller -> Outcome.read(action))
-                .thenCompose(same -> action == MirrorAction.CREATE || action == MirrorAction.UPDATE
-                        ? save(action, request)
-                        : apply(action, request))
+                .thenCompose(same -> switch (action) {
+                    case CREATE, UPDATE -> save(action, request);
+                    case RECOPY -> new Recopy(services, request, context.permissions()).run();
+                    default -> apply(action, request);
+                })
                 .thenCompose(response ->
                         (action == MirrorAction.PROMOTE || action == MirrorAction.HOLD_PROMOTION) && request.dryRun()
                                 ? preview(request.link(), response)
@@ -129,6 +131,12 @@ public final class AlterMirrorHandler implements Handler<AlterMirrorRequest, Alt
                 .thenCompose(valid -> new Inspection(services, request).run())
                 .thenCompose(found -> services.run(controller ->
                                 controller.mirrorLinks().save(request, found.sourceClusterId(), found.adopted()))
+                        .thenCompose(saved -> saved.errorCode() != ErrorCode.NONE.code() || request.dryRun()
+                                ? CompletableFuture.completedFuture(saved)
+                                : services.run(controller -> controller
+                                                .mirrorUpdates()
+                                                .claimAcls(request.link(), found.followedAcls()))
+                                        .thenApply(claimed -> saved))
                         .thenApply(saved -> saved.errorCode() != ErrorCode.NONE.code()
                                 ? saved
                                 : AlterMirrorResponse.builder()

@@ -19,9 +19,13 @@ final class Hazards {
         SPLIT_GROUP,
         LATE_RECORDS,
         LATE_COMMITS,
+        MISSING_SCHEMAS,
+        WAITING_TOPIC,
+        MISSING_DENIAL,
         MISSING_TOPICS,
         MISSING_STATE,
-        MISSING_SETTINGS
+        MISSING_SETTINGS,
+        EXTRA_ACL
     }
 
     private final SortedMap<Kind, List<Hazard>> found = new TreeMap<>();

@@ -18,6 +18,7 @@ import io.flotilla.broker.mirror.rules.SourceVersions;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.broker.request.ApiException;
+import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +57,19 @@ final class Inspection {
 
     private final List<String> movedBefore = new ArrayList<>();
 
-    /** @param topics the source's that match */
-    record Result(String sourceClusterId, List<String> topics, List<MirrorTopic> adopted, List<String> warnings) {}
+    private Set<Acl> sourceAcls = Set.of();
+    private boolean mirrorsBack;
+
+    /**
+     * @param topics the source's that match
+     * @param followedAcls the source's ACLs, if the link takes over those that this cluster has too
+     */
+    record Result(
+            String sourceClusterId,
+            List<String> topics,
+            List<MirrorTopic> adopted,
+            Set<Acl> followedAcls,
+            List<String> warnings) {}
 
     Inspection(LinkServices services, AlterMirrorRequest request) {
         this.services = services;
@@ -69,18 +82,27 @@ final class Inspection {
     }
 
     /** Fails with {@link SourceException} or {@link ApiException}, which say what to correct. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the action handles both outcomes
     CompletableFuture<Result> run() {
-        SourceCluster source = services.source(link, existing == null ? null : existing.sourceClusterId());
-        CompletableFuture<Result> result = new CompletableFuture<>();
+        return withSource(services, link, existing == null ? null : existing.sourceClusterId(), this::inspect);
+    }
+
+    /** Connects to a link's source for the time of one request. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action handles both outcomes
+    static <R> CompletableFuture<R> withSource(
+            LinkServices services,
+            String link,
+            @Nullable String clusterId,
+            Function<SourceView, CompletableFuture<R>> work) {
+        SourceCluster source = services.source(link, clusterId);
+        CompletableFuture<R> result = new CompletableFuture<>();
         EventLoop.Timer deadline = services.loop()
                 .schedule(
                         () -> result.completeExceptionally(new SourceException(
                                 SourceException.Kind.UNAVAILABLE,
-                                "The source did not answer within " + TIMEOUT_MS + " ms; check " + bootstrapKey()
+                                "The source did not answer within " + TIMEOUT_MS + " ms; check " + bootstrapKey(link)
                                         + ", and that its advertised addresses are reachable")),
                         TIMEOUT_MS);
-        SourceView.read(source).thenCompose(this::inspect).whenComplete((found, failure) -> {
+        SourceView.read(source).thenCompose(work).whenComplete((found, failure) -> {
             if (failure == null) {
                 result.complete(found);
             } else {
@@ -97,6 +119,8 @@ final class Inspection {
         String pattern = Objects.requireNonNullElse(request.topics(), existing == null ? ".*" : existing.topics());
         return services.matching(link, pattern, source.names()).thenCompose(topics -> checkReading(
                         source, pattern, topics)
+                .thenRun(() -> MissingSchemas.describe(image, link, pattern, source, topics)
+                        .ifPresent(clause -> warnings.add(0, "The " + clause)))
                 .thenCompose(nothing -> checkGroups(source, pattern, topics))
                 .thenCompose(nothing -> checkAcls(source))
                 .thenCompose(nothing -> checkBrokers())
@@ -105,7 +129,8 @@ final class Inspection {
                                 topics, 100, chunk -> Futures.gather(chunk, name -> checkName(source, name, theirs)))
                         .thenCompose(nothing -> checkOldGroups(source, topics, theirs)))
                 .thenRun(this::adviseSecondMove)
-                .thenApply(nothing -> new Result(source.clusterId(), topics, adopted, warnings)));
+                .thenApply(nothing -> new Result(
+                        source.clusterId(), topics, adopted, mirrorsBack ? sourceAcls : Set.of(), warnings)));
     }
 
     private CompletableFuture<?> checkReading(SourceView source, String pattern, List<String> topics) {
@@ -186,7 +211,7 @@ final class Inspection {
 
     /** A former primary, or a cluster that was tried before, still has its groups, and a link overwrites no group that this cluster has used. */
     private CompletableFuture<Void> checkOldGroups(SourceView source, List<String> topics, MirrorPartitions theirs) {
-        boolean mirrorsBack = topics.stream()
+        mirrorsBack = topics.stream()
                 .map(name -> theirs.topic(source.topic(name).id()))
                 .anyMatch(topic -> topic != null && topic.sourceClusterId().equals(image.clusterId()));
         if (!mirrorsBack && (existing != null || image.topic(TopicNames.CONSUMER_OFFSETS) == null)) {
@@ -230,16 +255,19 @@ final class Inspection {
                     "This cluster would not enforce copied ACLs; set " + AuthorizerProperties.AUTHORIZER
                             + " on every broker first");
         }
-        return source.acls(services.groupsCount()).thenAccept(acls -> acls.refused()
-                .forEach(acl ->
-                        warn("The ACL '" + acl.acl() + "' is not copied: " + acl.reason() + "; " + acl.advice())));
+        return source.acls(services.groupsCount()).thenAccept(acls -> {
+            sourceAcls = acls.copied();
+            acls.refused()
+                    .forEach(acl ->
+                            warn("The ACL '" + acl.acl() + "' is not copied: " + acl.reason() + "; " + acl.advice()));
+        });
     }
 
     private CompletableFuture<?> checkBrokers() {
         return Futures.gather(services.view().aliveBrokers(image), broker -> {
             DescribeConfigsRequest question = DescribeConfigsRequest.builder()
                     .resources(List.of(new DescribeConfigsRequest.Resource(
-                            ConfigResource.BROKER, String.valueOf(broker.id()), List.of(bootstrapKey()))))
+                            ConfigResource.BROKER, String.valueOf(broker.id()), List.of(bootstrapKey(link)))))
                     .build();
             return services.ask(broker.id(), question).thenAccept(response -> {
                 if (response.stream()
@@ -247,7 +275,7 @@ final class Inspection {
                         .anyMatch(answer -> answer.errorCode() == ErrorCode.NONE.code()
                                 && answer.configs().isEmpty())) {
                     warn(
-                            "Broker " + broker.id() + " lacks " + bootstrapKey()
+                            "Broker " + broker.id() + " lacks " + bootstrapKey(link)
                                     + " and cannot copy the partitions that it leads; add the link's properties and restart it");
                 }
             });
@@ -259,10 +287,18 @@ final class Inspection {
                 ? Adoption.candidate(image, link, source, name, theirs)
                 : Optional.empty();
         if (candidate.isPresent()) {
-            return Adoption.obstacle(services, image.topic(name), candidate.get())
-                    .thenAccept(obstacle -> obstacle.ifPresentOrElse(
-                            reason -> warn("Topic " + name + " cannot mirror back: " + reason),
-                            () -> adopted.add(candidate.get())));
+            return Divergence.of(
+                            services,
+                            link,
+                            source,
+                            image.topic(name),
+                            candidate.get().adoptedAt())
+                    .thenAccept(found -> {
+                        found.lines().forEach(this::warn);
+                        if (found.lines().isEmpty()) {
+                            adopted.add(candidate.get());
+                        }
+                    });
         }
         if (existing == null && hasMovedBefore(name)) {
             movedBefore.add(name);
@@ -272,7 +308,7 @@ final class Inspection {
         String obstacle = TopicSync.isOwn(image, link, name)
                 ? null
                 : TopicSync.obstacle(
-                        image, name, theirs.topic(source.topic(name).id()));
+                        image, link, name, theirs.topic(source.topic(name).id()));
         if (obstacle != null) {
             warn("Topic " + name + " is not copied: " + obstacle);
         }
@@ -320,7 +356,7 @@ final class Inspection {
         }
     }
 
-    private String bootstrapKey() {
+    private static String bootstrapKey(String link) {
         return MirrorLinkProperties.prefix(link) + MirrorLinkProperties.BOOTSTRAP_SERVERS.name();
     }
 }

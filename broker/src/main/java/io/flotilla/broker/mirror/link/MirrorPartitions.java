@@ -55,6 +55,12 @@ final class MirrorPartitions {
         return topics.get(topicId);
     }
 
+    /** Whether the topic is no copy of one in that cluster. */
+    boolean isIndependent(UUID topicId, String clusterId) {
+        DescribeMirrorsResponse.Topic topic = topics.get(topicId);
+        return topic == null || !topic.sourceClusterId().equals(clusterId);
+    }
+
     /** Returns the report of the partition's newest leader; null if none answered. */
     DescribeMirrorsResponse.@Nullable Partition partition(UUID topicId, int partition) {
         return partitions.get(new PartitionId(topicId, partition));

@@ -11,10 +11,15 @@ import io.flotilla.broker.mirror.rules.MirroredTopics;
 import io.flotilla.broker.mirror.source.SourceCluster;
 import io.flotilla.broker.mirror.source.SourceConnection;
 import io.flotilla.broker.mirror.source.SourceException;
+import io.flotilla.wire.fetched.RecordDigests;
+import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeMirrorsRequest;
+import io.flotilla.wire.message.DescribeRemoteRequest;
+import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.ListOffsetsRequest;
 import io.flotilla.wire.message.ListOffsetsResponse;
 import io.flotilla.wire.message.Message;
@@ -32,6 +37,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A source's topics at one moment, and the further questions about them. It only reads. */
@@ -158,6 +165,60 @@ final class SourceView {
                         .handle((response, failure) -> Optional.ofNullable(response)))
                 .thenApply(responses -> new MirrorPartitions(
                         responses.stream().flatMap(Optional::stream).toList(), topic -> true));
+    }
+
+    /** Reads the bytes of one copy of a topic, on disks and in the object store; -1 if no broker tells. */
+    CompletableFuture<Long> size(String name) {
+        SourceTopic topic = topic(name);
+        var onDisk = DescribeLogDirsRequest.builder()
+                .topics(List.of(new DescribeLogDirsRequest.Topic(
+                        name, IntStream.range(0, topic.partitions()).boxed().toList())))
+                .build();
+        Map<Integer, Long> sizes = new HashMap<>();
+        return Futures.gather(source.brokers(), broker -> broker.call(onDisk)
+                        .thenAccept(response -> response.results().stream()
+                                .flatMap(directory -> directory.topics().stream())
+                                .flatMap(stored -> stored.partitions().stream())
+                                .forEach(each -> sizes.merge(each.partitionIndex(), each.partitionSize(), Math::max)))
+                        .thenCompose(nothing -> broker.call(new DescribeRemoteRequest(List.of(topic.id()))))
+                        .thenAccept(response -> response.partitions()
+                                .forEach(each -> sizes.merge(
+                                        each.partition(),
+                                        each.bytes() + Math.max(0, each.localOnlyBytes()),
+                                        Math::max)))
+                        .exceptionally(failure -> null))
+                .thenApply(all -> sizes.values().stream().reduce(Long::sum).orElse(-1L));
+    }
+
+    /** Reads where the oldest aborted transaction that spans an offset begins; the offset itself if there is none, or no answer. */
+    CompletableFuture<Long> firstAborted(String name, int partition, long offset) {
+        MetadataResponse.Topic topic = Objects.requireNonNull(topics.get(name));
+        SourceConnection leader = topic.partitions().stream()
+                .filter(each -> each.partitionIndex() == partition)
+                .findFirst()
+                .map(each -> source.broker(each.leaderId()))
+                .orElse(null);
+        if (leader == null) {
+            return CompletableFuture.completedFuture(offset);
+        }
+        FetchRequest oneBatch = FetchRequest.builder()
+                .maxBytes(1)
+                .isolationLevel((byte) 1)
+                .topics(RecordDigests.fetch(name, topic.topicId(), partition, offset)
+                        .topics())
+                .build();
+        return leader.fetch(ApiKey.FETCH.highestVersion(), version -> oneBatch)
+                .thenApply(fetched -> {
+                    long first = fetched.response().responses().stream()
+                            .flatMap(answer -> answer.partitions().stream())
+                            .flatMap(answer -> Stream.ofNullable(answer.abortedTransactions()))
+                            .flatMap(List::stream)
+                            .mapToLong(aborted -> aborted.firstOffset())
+                            .reduce(offset, Math::min);
+                    fetched.release();
+                    return first;
+                })
+                .exceptionally(failure -> offset);
     }
 
     /**

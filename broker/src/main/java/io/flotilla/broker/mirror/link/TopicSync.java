@@ -7,6 +7,7 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.metadata.mirror.MirrorLink;
 import io.flotilla.broker.metadata.mirror.MirrorStage;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
@@ -60,6 +61,9 @@ final class TopicSync {
 
     /** Returns the matching topics that need a mirror. */
     private CompletableFuture<List<String>> missing(List<String> matching) {
+        MissingSchemas.describe(round.image(), link.name(), link.topics(), round.source(), matching)
+                .ifPresent(clause ->
+                        round.hazards().add(Hazards.Kind.MISSING_SCHEMAS, TopicNames.SCHEMAS, "the " + clause));
         List<String> unclaimed = matching.stream()
                 .filter(name -> !isOwn(round.image(), link.name(), name))
                 // The source's topic is only a copy of a retired one that lives here.
@@ -76,8 +80,10 @@ final class TopicSync {
                         ? "it was promoted or created here, and then deleted; to copy the source's, delete the link and create it again"
                         : obstacle(
                                 round.image(),
+                                link.name(),
                                 name,
                                 theirs.topic(round.source().topic(name).id()));
+                boolean expected = obstacle == null || awaitsRecopy(name, theirs);
                 if (obstacle == null) {
                     obstacle = acls.obstacle(name);
                 }
@@ -85,10 +91,19 @@ final class TopicSync {
                     missing.add(name);
                 } else {
                     round.notices().add(Notices.Kind.TOPIC, name, obstacle);
+                    if (expected) {
+                        round.hazards()
+                                .add(Hazards.Kind.WAITING_TOPIC, name, "topic " + name + " has no mirror: " + obstacle);
+                    }
                 }
             }
             return missing;
         });
+    }
+
+    private boolean awaitsRecopy(String name, MirrorPartitions theirs) {
+        return Adoption.candidate(round.image(), link.name(), round.source(), name, theirs)
+                .isPresent();
     }
 
     /** Whether the topic is or was a mirror of this link. */
@@ -104,7 +119,7 @@ final class TopicSync {
      * @param atSource what the source says if its topic is or was a mirror itself
      */
     static @Nullable String obstacle(
-            MetadataImage image, String name, DescribeMirrorsResponse.@Nullable Topic atSource) {
+            MetadataImage image, String link, String name, DescribeMirrorsResponse.@Nullable Topic atSource) {
         TopicInfo local = image.topic(name);
         boolean fromHere = atSource != null && atSource.sourceClusterId().equals(image.clusterId());
         if (atSource != null && fromHere && atSource.stage() != MirrorStage.PROMOTED.code()) {
@@ -117,8 +132,13 @@ final class TopicSync {
         if (mirror != null && mirror.stage() != MirrorStage.PROMOTED) {
             return "it is a mirror of link " + mirror.link();
         }
-        return atSource != null && fromHere && atSource.sourceTopicId().equals(local.id())
-                ? "the source's topic was promoted from this one; update the link's topics to mirror it back, or delete it here to copy it again"
+        if (atSource != null && fromHere && atSource.sourceTopicId().equals(local.id())) {
+            return "the source's topic was promoted from this one; `flotilla mirror recopy " + link
+                    + "` shows how to mirror it back";
+        }
+        return image.isReserved(local) && mirror == null
+                ? "this cluster's registry has its own schemas; `flotilla mirror recopy " + link + " --topics " + name
+                        + "` replaces them"
                 : "a topic of this name exists here; delete it to copy the source's";
     }
 
