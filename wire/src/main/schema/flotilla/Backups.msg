@@ -27,6 +27,7 @@ data SavedOffsets versions 0 flexible 0+
     rewoundMetadata  string tag 1  # the metadata at that offset
   savedMs            int64 tag 0
   hasRewinds         bool  tag 1   # false from releases up to 0.4.0
+  awaitsMarkers      bool  tag 2   # the rewinds also cover transactions whose markers are not saved. Since format version 8
 
 # The part of the cluster metadata that does not depend on brokers. Since format version 5.
 data SavedCluster versions 0 flexible 0+

@@ -24,6 +24,7 @@ response
     missingObjects   int32         # gone from the store
     problems         []string tag 0  # name missing objects; once a copied partition has a leader, corrupt ones too
     warnings         []string tag 1  # only from 0.4.0: name missing objects before the start
+    abortsPassedOutput bool tag 2  # the restore aborts transactions here, and the saved offsets may have passed their input
   offsets            []Offset      # for the caller to commit; none is beyond its partition's end
     group            string
     partition        int32

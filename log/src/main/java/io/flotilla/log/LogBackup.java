@@ -7,6 +7,7 @@ import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.PreparedObject;
+import io.flotilla.log.segment.Segment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -81,6 +82,12 @@ public final class LogBackup {
     /** Whether records from an offset on may have given way to later ones, all of which are below the last stable offset. */
     public boolean isCompactedFrom(long offset) {
         return offset < log.state().compaction().alteredTo();
+    }
+
+    /** Where the closed segments end. Compaction has read no later record. */
+    public long closedOffset() {
+        List<Segment> segments = log.state().segments();
+        return segments.get(segments.size() - 1).baseOffset();
     }
 
     /** Whether the record at an offset is in this replica's files, and its transaction is decided. */

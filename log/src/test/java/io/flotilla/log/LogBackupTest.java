@@ -64,6 +64,10 @@ class LogBackupTest extends TransactionalLog {
     }
 
     private List<String> restore(Generation copy, boolean joined) throws IOException {
+        return restore(copy, joined, false);
+    }
+
+    private List<String> restore(Generation copy, boolean joined, boolean abortsUnfinished) throws IOException {
         LogFixture target = new LogFixture();
         target.directory = LogDirectory.open(target.disk, target.root, LogFixture.IDENTITY, target.tasks.background);
         ObjectScan scan = new ObjectScan(
@@ -78,6 +82,9 @@ class LogBackupTest extends TransactionalLog {
             RestoredHistory history = new RestoredHistory(log, joined);
             for (Piece piece = scan.next(3); piece != null; piece = scan.next(3)) {
                 history.add(piece);
+            }
+            if (abortsUnfinished) {
+                history.abortUnfinished();
             }
             history.finish(2);
             target.directory.logs().create(ID, log);
@@ -124,6 +131,29 @@ class LogBackupTest extends TransactionalLog {
             assertThat(restore(extend(Generation.EMPTY, end, 300).from(cut)))
                     .isEqualTo(visible(offset -> offset >= cut));
         }
+    }
+
+    @Test
+    void aTransactionReturnsOnlyWithItsMarker() throws IOException {
+        write(1, "a", "debit");
+        write(2, "b", "debit");
+        write(1, "a", "credit");
+        end(1, true);
+        end(2, true);
+        assertThat(restore(extend(Generation.EMPTY, 1, ONE_BATCH), false, true)).isEmpty();
+        assertThat(restore(extend(Generation.EMPTY, 4, ONE_BATCH), false, true)).containsExactly("a=debit", "a=credit");
+    }
+
+    @Test
+    void aTransactionWhoseMarkerMayLieInAGapIsNotAborted() throws IOException {
+        write(1, "a", "1");
+        write(2, "b", "2");
+        end(2, true);
+        append("c", "3");
+        end(1, true);
+        // The gap has room for only one marker.
+        Generation copy = extend(Generation.EMPTY, 4, ONE_BATCH).retain(object -> object.baseOffset() != 2);
+        assertThat(restore(copy, false, true)).contains("b=2");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.flotilla.sim;
 
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.check.Partition;
 import io.flotilla.client.admin.ReplicaReports.Report;
 import io.flotilla.client.explain.History;
@@ -16,10 +17,15 @@ import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.DescribeReplicasRequest;
 import io.flotilla.wire.message.DescribeReplicasResponse;
+import io.flotilla.wire.message.FindCoordinatorRequest;
+import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.ForceReplicaRequest;
 import io.flotilla.wire.message.ForceReplicaResponse;
 import io.flotilla.wire.message.OffsetCommitResponse;
 import io.flotilla.wire.message.ReplicaCodes;
+import io.flotilla.wire.message.RestoreTopicRequest;
+import io.flotilla.wire.message.RestoreTopicResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -27,7 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
-/** The steps of the runbooks around a restore of volumes. */
+/** The steps of the runbooks around a restore. */
 @NullMarked
 final class RestoreOperator extends ScriptedCluster {
     private static final int DEADLOCK_SECONDS = 10;
@@ -38,9 +44,9 @@ final class RestoreOperator extends ScriptedCluster {
         super(network, cluster);
     }
 
-    void setUp(RestorePlan plan) {
+    void setUp(int replicas, Map<String, String> topicSettings) {
         heal();
-        var topics = Ledger.topics(plan.replicas());
+        var topics = Ledger.topics(replicas);
         call(
                 cluster.broker(1),
                 CreateTopicsRequest.builder()
@@ -48,7 +54,7 @@ final class RestoreOperator extends ScriptedCluster {
                         .timeoutMs(TIMEOUT_MS)
                         .build(),
                 CreateTopicsResponse.class);
-        topics.forEach(topic -> configure(ConfigRequests.topic(topic.name(), plan.topicSettings())));
+        topics.forEach(topic -> configure(ConfigRequests.topic(topic.name(), topicSettings)));
         configure(Ledger.QUEUE_SETTINGS);
     }
 
@@ -58,14 +64,49 @@ final class RestoreOperator extends ScriptedCluster {
 
     /** Offsets from a newer snapshot would skip records, so the group and the queue repeat their work. */
     void rewindConsumers() {
-        for (Partition input : Ledger.ENTRIES) {
-            insist(
-                    PlainRequests.commit(Ledger.GROUP, input, 0),
-                    OffsetCommitResponse.class,
-                    response -> response.topics().get(0).partitions().get(0).errorCode());
-        }
+        Ledger.ENTRIES.forEach(input -> commit(input, 0));
+        seekQueue(0);
+    }
+
+    /** Restores the ledger's topics and offsets from what a lost cluster saved, and returns the answer for each partition. */
+    List<RestoreTopicResponse.Partition> restoreFromStore(MetadataImage lost) {
+        configure(Ledger.QUEUE_SETTINGS);
+        // This creates the coordinators' topic.
         insist(
-                PlainRequests.seekQueue(Ledger.QUEUE, Ledger.RESULTS, 0),
+                FindCoordinatorRequest.builder().coordinatorKeys(List.of(Ledger.GROUP)).build(),
+                FindCoordinatorResponse.class,
+                response -> response.coordinators().get(0).errorCode());
+        List<RestoreTopicResponse.Partition> partitions = new ArrayList<>();
+        for (String topic : Ledger.PARTITIONS.stream().map(Partition::topic).distinct().toList()) {
+            var request = RestoreTopicRequest.builder()
+                    .name(topic)
+                    .clusterId(lost.clusterId())
+                    .topicId(lost.topic(topic).id())
+                    .withShareGroups(true)
+                    .build();
+            RestoreTopicResponse restored = insist(request, RestoreTopicResponse.class, RestoreTopicResponse::errorCode);
+            partitions.addAll(restored.partitions());
+            for (RestoreTopicResponse.Offset each : restored.offsets()) {
+                if (each.shared()) {
+                    seekQueue(each.offset());
+                } else {
+                    commit(new Partition(topic, each.partition()), each.offset());
+                }
+            }
+        }
+        return partitions;
+    }
+
+    private void commit(Partition input, long offset) {
+        insist(
+                PlainRequests.commit(Ledger.GROUP, input, offset),
+                OffsetCommitResponse.class,
+                response -> response.topics().get(0).partitions().get(0).errorCode());
+    }
+
+    private void seekQueue(long offset) {
+        insist(
+                PlainRequests.seekQueue(Ledger.QUEUE, Ledger.RESULTS, offset),
                 AlterShareGroupOffsetsResponse.class,
                 response -> response.errorCode() != 0
                         ? response.errorCode()

@@ -59,13 +59,13 @@ record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProduce
         return copies == Copies.ARCHIVES || copies == Copies.SIMULTANEOUS_SNAPSHOTS;
     }
 
-    Map<String, String> topicSettings() {
+    static Map<String, String> topicSettings(Store store) {
         return store == Store.TIERS
                 ? Map.of("remote.storage.enable", "true", "local.retention.bytes", "1", "segment.ms", "2000")
                 : Map.of("backup.enable", String.valueOf(store == Store.BACKUPS));
     }
 
-    Map<String, String> properties() {
+    static Map<String, String> properties(Store store, int replicas) {
         Map<String, String> properties = ShareWorkload.properties();
         if (store != Store.NOTHING) {
             properties.putAll(TierWorkload.PROPERTIES);
@@ -76,7 +76,7 @@ record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProduce
             properties.put("remote.storage.sweep.interval.ms", "3000");
         }
         properties.put("feature.auto.upgrade.enable", "true");
-        properties.put("default.replication.factor", String.valueOf(replicas()));
+        properties.put("default.replication.factor", String.valueOf(replicas));
         properties.put("log.scrub.interval.ms", "30000");
         properties.put("log.cleaner.backoff.ms", "5000");
         properties.put("log.max.open.segments", "1000");

@@ -70,7 +70,7 @@ final class RestoreSimulation {
                 new Oracle(world),
                 variant,
                 plan.store() != RestorePlan.Store.NOTHING,
-                plan.properties());
+                RestorePlan.properties(plan.store(), plan.replicas()));
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
         this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());
@@ -109,7 +109,7 @@ final class RestoreSimulation {
 
     private void play() {
         keepBusy();
-        operator.setUp(plan);
+        operator.setUp(plan.replicas(), RestorePlan.topicSettings(plan.store()));
         MetadataImage image = cluster.broker(1).broker().image();
         startClients();
         operator.pass(2_000);

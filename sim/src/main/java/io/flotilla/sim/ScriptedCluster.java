@@ -99,12 +99,12 @@ class ScriptedCluster {
     }
 
     /** Asks the brokers in turn, until one succeeds. */
-    <R extends ApiMessage> void insist(ApiMessage request, Class<R> type, ToIntFunction<R> errorOf) {
+    <R extends ApiMessage> R insist(ApiMessage request, Class<R> type, ToIntFunction<R> errorOf) {
         R response = null;
         for (int attempt = 0; attempt < 10 * Simulation.PATIENCE_SECONDS; attempt++) {
             response = call(cluster.broker(1 + attempt % cluster.size()), request, type);
             if (response != null && errorOf.applyAsInt(response) == ErrorCode.NONE.code()) {
-                return;
+                return response;
             }
             pass(100);
         }

@@ -36,13 +36,15 @@ record BackupSurvey(BackupContext context, ControllerClient brokers) {
     }
 
     private UnsavedRecords combine(Collection<DescribeBackupResponse> answers, long askedMs) {
+        // A restore aborts a transaction without its marker, so its batches count as unsaved.
+        boolean awaitsMarkers = context.image().features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
         // A leader and its successor may both answer.
         Map<PartitionId, Range> ranges = new HashMap<>();
         for (DescribeBackupResponse answer : answers) {
             answer.partitions()
                     .forEach(led -> ranges.merge(
                             new PartitionId(led.topicId(), led.partition()),
-                            new Range(Math.max(0, led.savedOffset()), led.highWatermark()),
+                            new Range(Math.max(0, awaitsMarkers ? led.stableOffset() : led.savedOffset()), led.highWatermark()),
                             Range::span));
         }
         ranges.put(PartitionId.METADATA, unsavedMetadata(answers, askedMs));

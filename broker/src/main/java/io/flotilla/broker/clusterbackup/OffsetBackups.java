@@ -16,6 +16,7 @@ import io.flotilla.broker.resume.UnsavedRecords;
 import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.SavedOffsets.Offset;
 import java.util.ArrayList;
@@ -226,6 +227,7 @@ final class OffsetBackups {
         MetadataImage image = context.image();
         String prefix = prefix(coordinator);
         long nowMs = context.nowMs();
+        boolean awaitsMarkers = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
         return context.call(store -> {
             List<Offset> all = new ArrayList<>(offsets);
             if (image.remoteDeletions().stream().anyMatch(image::isKept)) {
@@ -234,7 +236,7 @@ final class OffsetBackups {
                         .filter(offset -> image.isKept(offset.topicId()))
                         .forEach(all::add);
             }
-            OffsetFolders.save(store, prefix, coordinator.revision(), new SavedOffsets(all, nowMs, true));
+            OffsetFolders.save(store, prefix, coordinator.revision(), new SavedOffsets(all, nowMs, true, awaitsMarkers));
             return all;
         });
     }

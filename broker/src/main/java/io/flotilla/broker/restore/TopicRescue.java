@@ -12,11 +12,13 @@ import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.generation.UnfinishedTransactions;
 import io.flotilla.broker.tier.undo.DeletedRange;
 import io.flotilla.broker.tier.undo.Loans;
 import io.flotilla.broker.tier.undo.PartitionRescue;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterRestoreRecord;
 import io.flotilla.wire.message.CreateTopicsRequest;
@@ -134,7 +136,8 @@ public record TopicRescue(
         RestorePoint base = old.isPresent() ? old.get() : rescue.find(source, this::isWanted);
         if (!request.dryRun()) {
             Origin target = new Origin(image.clusterId(), newId, partition);
-            rescue.saveBase(target, base);
+            boolean aborts = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
+ rescue.saveBase(target, aborts ? new UnfinishedTransactions(objects, base).abort(target) : base);
             new Loans(objects, image, nowMs).borrow(target, base.objects().stream());
         }
         return base;

@@ -14,6 +14,7 @@ import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.tier.generation.UnfinishedTransactions;
 import io.flotilla.broker.tier.undo.Loans;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
@@ -87,7 +88,7 @@ public final class TopicRestore {
                         offsets -> earlier != null && earlier.sourceTopicId().equals(request.topicId())
                                 ? describe(earlier).thenApply(partitions -> respond(true, partitions, offsets))
                                 : store.run(this::readTopic)
-                                        .thenCompose(saved -> restore(newId, creation(saved, layers)))
+                                        .thenCompose(saved -> restore(newId, creation(saved, layers), mayPassAborts(offsets)))
                                         .thenApply(partitions -> respond(false, partitions, offsets)));
     }
 
@@ -151,12 +152,19 @@ public final class TopicRestore {
                 .build();
     }
 
-    private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic) {
+    /** Whether some offsets were saved without waiting for the markers of their output. */
+    private static boolean mayPassAborts(List<OffsetFolders.Folder> folders) {
+        return folders.stream()
+                .map(OffsetFolders.Folder::saved)
+                .anyMatch(saved -> !saved.awaitsMarkers() && !saved.offsets().isEmpty());
+    }
+
+    private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic, boolean mayPassAborts) {
         ClusterRestoreRecord restore =
                 new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions(), List.of());
         return create(controller, rights, topic, restore, true)
                 .thenCompose(valid -> store.forEachPartition(
-                        restore.partitions(), partition -> objects -> adopt(objects, newId, partition)))
+                        restore.partitions(), partition -> objects -> adopt(objects, newId, partition, mayPassAborts)))
                 .thenCompose(
                         partitions -> create(controller, rights, topic, withEnds(restore, partitions), request.dryRun())
                                 .thenApply(created -> partitions));
@@ -189,7 +197,7 @@ public final class TopicRestore {
         return Superseded.requested(request.supersededMs(), request.beforeRecovery());
     }
 
-    private Partition adopt(ObjectStore objects, UUID newId, int partition) throws IOException {
+    private Partition adopt(ObjectStore objects, UUID newId, int partition, boolean mayPassAborts) throws IOException {
         RestorePoints points = new RestorePoints(objects);
         Origin source = new Origin(request.clusterId(), request.topicId(), partition);
         RestorePoint base = points.find(source, supersededMs());
@@ -199,15 +207,17 @@ public final class TopicRestore {
                     "Restoring an untiered topic needs format version " + FormatGate.UNTIERED_BACKUPS.since()
                             + ", and the cluster is at " + image.features().formatVersion());
         }
+        boolean aborts = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
+        UnfinishedTransactions unfinished = new UnfinishedTransactions(objects, base);
         if (!request.dryRun()) {
             Origin target = new Origin(image.clusterId(), newId, partition);
-            points.saveBase(target, base);
+            points.saveBase(target, aborts ? unfinished.abort(target) : base);
             if (image.isKept(request.topicId()) && image.features().allows(FormatGate.UNDO_LISTS)) {
                 // Until the heir exists, the waiting time protects the objects, so the loan needs no time of its own.
                 new Loans(objects, image, 0).inherit(source, target, base);
             }
         }
-        return summary(base);
+        return summary(base, aborts && mayPassAborts && unfinished.exist());
     }
 
     /** The partitions as an earlier request restored them. */
@@ -215,10 +225,10 @@ public final class TopicRestore {
         return store.forEachPartition(
                 earlier.partitions(),
                 partition -> objects -> summary(new RestorePoints(objects)
-                        .restored(new Origin(image.clusterId(), earlier.topicId(), partition))));
+                        .restored(new Origin(image.clusterId(), earlier.topicId(), partition)), false));
     }
 
-    private static Partition summary(RestorePoint base) {
+    private static Partition summary(RestorePoint base, boolean abortsPassedOutput) {
         return new Partition(
                 base.startOffset(),
                 base.endOffset(),
@@ -226,7 +236,8 @@ public final class TopicRestore {
                 base.bytes(),
                 base.missingObjects(),
                 base.problems(),
-                List.of());
+                List.of(),
+                abortsPassedOutput);
     }
 
     /** A group may have read records that were never uploaded. New records reuse their offsets, and it must not skip those. */

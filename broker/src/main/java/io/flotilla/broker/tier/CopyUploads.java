@@ -28,6 +28,7 @@ final class CopyUploads implements Job {
 
     private final Leadership leader;
     private final PartitionCopy copy;
+    private final StableOffsets stable;
     private final TierServices services;
     private final Slots slots;
     private final RandomGenerator nonces;
@@ -44,7 +45,8 @@ final class CopyUploads implements Job {
     private long nextRoundMs = Long.MIN_VALUE;
     private long pausedUntilMs = Long.MIN_VALUE;
 
-    CopyUploads(Leadership leader, PartitionCopy copy, TierServices services, Slots slots) {
+    CopyUploads(Leadership leader, PartitionCopy copy, StableOffsets stable, TierServices services, Slots slots) {
+        this.stable = stable;
         this.leader = leader;
         this.copy = copy;
         this.services = services;
@@ -148,6 +150,7 @@ final class CopyUploads implements Job {
     private void aimAtStableOffset() {
         targetOffset = leader.log().lastStableOffset();
         targetMs = nowMs();
+        stable.sample(leader.log());
     }
 
     private CompletableFuture<Void> finishRound(Generation draft) {
@@ -157,6 +160,9 @@ final class CopyUploads implements Job {
     private CompletableFuture<Void> upload(Generation draft) {
         if (leader.log().backup().isCompactedFrom(draft.endOffset())) {
             aimAtStableOffset();
+            // A restore would abort a replacing record without its marker.
+            long compactable = Math.min(targetOffset, leader.log().backup().closedOffset());
+            targetOffset = Math.max(targetOffset, stable.endCovering(compactable));
             minEndOffset = targetOffset;
         }
         LogBackup.Upload upload = leader.log()

@@ -4,8 +4,10 @@ import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.ListWriter;
 import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
+import io.flotilla.wire.format.FormatGate;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 final class ManifestBackup implements Job {
     private final Leadership leader;
     private final UndoWindow undo;
+    private final StableOffsets stable;
     private final TierServices services;
     private final ListWriter writer;
     private final ReplacedObjects replaced;
@@ -25,7 +28,8 @@ final class ManifestBackup implements Job {
 
     private long dueMs;
 
-    ManifestBackup(Leadership leader, UndoWindow undo, TierServices services) {
+    ManifestBackup(Leadership leader, UndoWindow undo, StableOffsets stable, TierServices services) {
+        this.stable = stable;
         this.leader = leader;
         this.undo = undo;
         this.services = services;
@@ -54,8 +58,9 @@ final class ManifestBackup implements Job {
 
     @Override
     public CompletableFuture<?> run() {
-        SavedPartition partition =
-                new SavedPartition(leader.log().logStartOffset(), leader.log().manifest());
+        Manifest manifest = leader.log().manifest();
+        long stableOffset = services.allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS) ? stable.at(manifest.endOffset()) : SavedPartition.UNKNOWN;
+        SavedPartition partition = new SavedPartition(leader.log().logStartOffset(), manifest, stableOffset);
         Revision revision = services.revision(leader.term(), leader.log().committedIndex());
         return undo.keepExpired()
                 .thenCompose(nothing -> services.store().run(leader.replica().loop(), store -> {
@@ -72,7 +77,7 @@ final class ManifestBackup implements Job {
         return writer.save(
                 store, revision, partition.manifest().objects(), services.maxInlineObjects(), (out, inline) -> partition
                         .withObjects(inline)
-                        .write(out));
+                        .writeWithStableOffset(out));
     }
 
     /** Where a restore from the manifest would end; -1 before this term's first save. */

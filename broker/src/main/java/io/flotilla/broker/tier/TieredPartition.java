@@ -71,6 +71,7 @@ final class TieredPartition {
     private final TieredRepair repair;
     private final List<PartitionAudit> audits;
     private final BackupLag backupLag = new BackupLag();
+    private final StableOffsets stable = new StableOffsets();
 
     /** The job that ran last is at the end. */
     private final Deque<Turn> turns = new ArrayDeque<>();
@@ -103,7 +104,7 @@ final class TieredPartition {
         this.services = services;
         this.undo = new UndoWindow(leader, services, this::sweepCopies);
         this.uploads = new Uploads(leader, services);
-        this.manifestBackup = new ManifestBackup(leader, undo, services);
+        this.manifestBackup = new ManifestBackup(leader, undo, stable, services);
         this.copy = new PartitionCopy(leader, undo, services, formatVersion);
         this.takeover = new Takeover(leader, copy, services, this::usesStore);
         this.superseded = new SupersededHistories(leader, takeover, undo, copy, services);
@@ -120,7 +121,7 @@ final class TieredPartition {
         add(manifestBackup);
         add(new Expiry(leader, undo, manifestBackup, services.store()));
         add(new Sweep(leader, undo, manifestBackup.replaced(), services));
-        add(new CopyUploads(leader, copy, services, copySlots));
+        add(new CopyUploads(leader, copy, stable, services, copySlots));
         add(new CopySweep(leader, undo, copy, manifestBackup, services));
         add(undo);
         add(superseded);
@@ -177,6 +178,8 @@ final class TieredPartition {
         if (!leader.isCurrent()) {
             return;
         }
+        stable.sample(leader.log());
+        stable.forgetBelow(copy.mode().isSaved() ? savedOffset() : Long.MAX_VALUE);
         uploads.refresh();
         repair.refresh();
         inheritLag();
@@ -285,6 +288,7 @@ final class TieredPartition {
         return new BackupStatus(
                 replica.id(),
                 savedOffset(),
+                stable.at(savedOffset()),
                 replica.highWatermark(),
                 Math.max(backupLagMs(), audits.stream().anyMatch(PartitionAudit::isInDoubt) ? 1 : 0),
                 storedBytes + copy.savedBytes(),

@@ -49,6 +49,8 @@ final class BackupFormatTest {
             new SavedOffsets.Offset("billing", ID, 0, 20, "at 20", 5, "at 15");
     private static final RemoteObject TIERED = new RemoteObject(ORIGIN, 0, 10, 1, 7, 200, 90, 5, 6);
     private static final RemoteObject COPIED = new RemoteObject(ORIGIN, 10, 20, 1, 8, 200, 90, 5, 6);
+    private static final SavedGeneration ABORTING =
+            new SavedGeneration(1, 1_000, Generation.EMPTY.plus(TIERED, 1, 0, 0), true, Set.of(TIERED.nonce()), true);
     private static final UndoList DELETIONS = new UndoList(Stream.of(
                     Cause.LOG_START, Cause.COMPACTION, Cause.SWITCHED_OFF)
             .map(cause -> new DeletedRange(1_000, cause, 2, 5, true, List.of(TIERED), List.of(new EpochStart(1, 0))))
@@ -59,7 +61,11 @@ final class BackupFormatTest {
     @BeforeEach
     void load() throws Exception {
         store = emptyStore();
-        for (var object : FixtureFiles.of(6, "backup", BackupFormatTest::write).entrySet()) {
+        put(FixtureFiles.of(6, "backup", BackupFormatTest::write));
+    }
+
+    private void put(Map<String, byte[]> objects) throws IOException {
+        for (var object : objects.entrySet()) {
             store.put(object.getKey(), ObjectStore.Content.of(object.getValue()));
         }
     }
@@ -94,6 +100,21 @@ final class BackupFormatTest {
         assertThat(base.objects()).map(base::key).containsExactly(TIERED.key(), COPIED.copyKey());
     }
 
+    @Test
+    void onlyABaseThatSaysSoAbortsUnfinishedTransactions() throws Exception {
+        assertThat(new RestorePoints(store).base(ORIGIN).orElseThrow().copy().abortsUnfinished()).isFalse();
+
+        store = emptyStore();
+        put(FixtureFiles.of(8, "backup", BackupFormatTest::writeAbortingBase));
+        assertThat(new RestorePoints(store).base(ORIGIN).orElseThrow().copy()).isEqualTo(ABORTING);
+    }
+
+    private static Map<String, byte[]> writeAbortingBase() throws IOException {
+        ObjectStore store = emptyStore();
+        new RestorePoints(store).saveBase(ORIGIN, new RestorePoint(SavedPartition.EMPTY, ABORTING, List.of()));
+        return contents(store);
+    }
+
     private SavedCluster.Topic topic() throws IOException {
         return new Backups(store).cluster(CLUSTER, ID).topics().get(0);
     }
@@ -109,12 +130,15 @@ final class BackupFormatTest {
                 ObjectStore.Content.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(saved))));
         new Backups(store).saveCluster(CLUSTER, ID, behind, clusterWith("from-file-copy"));
 
-        OffsetFolders.save(store, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true));
+        OffsetFolders.save(store, OFFSETS, behind, new SavedOffsets(List.of(REWOUND), 1_000, true, false));
         DELETIONS.save(store, ORIGIN, behind);
         Generation both = Generation.EMPTY.plus(TIERED, 1, 0, 0).plus(COPIED, 1, 0, 0);
         SavedGeneration joined = new SavedGeneration(1, 1_000, both, true, Set.of(TIERED.nonce()));
         new RestorePoints(store).saveBase(ORIGIN, new RestorePoint(SavedPartition.EMPTY, joined, List.of()));
+        return contents(store);
+    }
 
+    private static Map<String, byte[]> contents(ObjectStore store) throws IOException {
         Map<String, byte[]> objects = new HashMap<>();
         for (ObjectStore.Listed object : new Folders(store).listAll("")) {
             byte[] bytes = new byte[(int) object.size()];

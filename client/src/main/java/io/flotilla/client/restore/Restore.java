@@ -272,6 +272,11 @@ public final class Restore {
     }
 
     private void noteLosses(Topic topic, int number, Partition partition) {
+        if (partition.abortsPassedOutput()) {
+            warnings.add(topic.name() + "-" + number
+                    + " ends inside transactions, which the restore aborts. The offsets of an earlier release may have passed"
+                    + " their input; move the groups that write to it back with `flotilla group seek`");
+        }
         List<String> losses = new ArrayList<>(partition.problems());
         losses.addAll(partition.warnings());
         if (partition.missingObjects() > 0 && losses.isEmpty()) {

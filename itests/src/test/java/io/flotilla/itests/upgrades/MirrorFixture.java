@@ -64,6 +64,7 @@ final class MirrorFixture {
     private static final String BLOCKED = "a stray producer";
     private static final String OFFSETS_TOPIC = "__consumer_offsets";
     private static final String GROUP = "mirrored";
+    private static final String QUEUE = "mirrored-queue";
     private static final String[] VALUES = Clients.numbered("copied ", 5);
     private static final int START = 2;
     private static final long RATE = 1 << 20;
@@ -111,13 +112,16 @@ final class MirrorFixture {
         source.cli().out("acl create --user bob --operation read --deny --topic " + COPYING);
         cli.out("mirror create old --acls --groups " + GROUP + " --topics " + TOPICS);
         cli.out("mirror create gone --topics " + ORPHAN);
-        cli.out("mirror create held --topics " + HELD);
+        // From format version 8 on, the link copies this start offset.
+        source.cli().out("group seek " + QUEUE + " --create share --to-end --topic " + HELD);
+        cli.out("mirror create held --groups " + QUEUE + " --topics " + HELD);
         cli.out("mirror create trial --topics feature-trial-.*");
         for (String topic : topics) {
             Await.untilAsserted(
                     () -> assertThat(Clients.values(clients.consumeAll(topic))).contains(VALUES[4]));
         }
         Await.untilAsserted(this::assertOffsets);
+        Await.untilAsserted(() -> assertThat(cli.run("group describe " + QUEUE).output()).containsPattern(HELD + " +0 +5 "));
         cli.out("mirror promote old --yes --topics " + RETIRED);
         cli.out("topic delete " + RETIRED);
     }

@@ -2,7 +2,6 @@ package io.flotilla.log.recovery;
 
 import static java.util.Objects.requireNonNull;
 
-import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.remote.format.Piece;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.EmptyBatch;
@@ -15,8 +14,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -38,6 +39,8 @@ public final class RestoredHistory {
     private final boolean joined;
     /** The transactions without a marker so far, by producer id. */
     private final Map<Long, Open> open = new TreeMap<>();
+    /** The producers that have had no batch since the last gap, which may have held their markers. */
+    private final Set<Long> beforeGap = new HashSet<>();
 
     private long timestamp = RecordBatch.NO_TIMESTAMP;
 
@@ -74,6 +77,9 @@ public final class RestoredHistory {
                 continue;
             }
             log.append(batch);
+            if (batch.isTransactional()) {
+                beforeGap.remove(batch.producerId());
+            }
             if (TransactionMarker.is(batch)) {
                 open.remove(batch.producerId());
                 last.remove(batch.producerId());
@@ -102,13 +108,7 @@ public final class RestoredHistory {
             // A later generation may have forgotten the abort.
             return earlier.abortOffset();
         }
-        return piece.aborted().stream()
-                .filter(aborted -> aborted.producerId() == batch.producerId()
-                        && aborted.firstOffset() <= batch.baseOffset()
-                        && aborted.markerOffset() > batch.baseOffset())
-                .mapToLong(AbortedTransaction::markerOffset)
-                .min()
-                .orElse(COMMITTED);
+        return piece.abortOffset(batch).orElse(COMMITTED);
     }
 
     /** A transaction whose marker is lost would take the outcome of its producer's next one. Aborts come first, and always fit. */
@@ -120,12 +120,18 @@ public final class RestoredHistory {
                 .limit(Math.max(0, offset - log.endOffset()))
                 .toList();
         end(ending);
+        beforeGap.addAll(open.keySet());
         while (log.endOffset() < offset) {
             ByteBuf empty = Unpooled.buffer(RecordBatch.HEADER_BYTES);
             EmptyBatch.write(
                     empty, log.endOffset(), Math.min(offset, log.endOffset() + Integer.MAX_VALUE), log.lastTerm());
             append(empty, log.lastTerm());
         }
+    }
+
+    /** Makes {@link #finish} abort the transactions whose markers lie beyond the end, because some of their batches may too. */
+    public void abortUnfinished() {
+        open.replaceAll((id, each) -> beforeGap.contains(id) ? each : new Open(id, each.epoch(), log.endOffset()));
     }
 
     /**

@@ -85,6 +85,8 @@ public enum FormatGate {
     MERGED_OBJECTS(8),
     /** Links copy the start offsets of share groups, which an older coordinator would ignore. */
     MIRRORED_SHARE_GROUPS(8),
+    /** A restore aborts the transactions whose markers were not saved, and saved offsets wait for the markers. */
+    WHOLE_RESTORED_TRANSACTIONS(8),
     /** Every leader spares the objects of superseded histories, and the keys of revisions end with the broker's start time. */
     SUPERSEDED_HISTORIES(8);
 

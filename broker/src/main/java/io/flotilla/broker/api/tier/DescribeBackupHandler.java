@@ -150,6 +150,7 @@ public final class DescribeBackupHandler implements Handler<DescribeBackupReques
                 status.lagMs(),
                 status.storedBytes(),
                 visible.all() || status.problem() == null ? status.problem() : "the backup has a problem: " + ASK,
-                status.lost());
+                status.lost(),
+                status.stableOffset());
     }
 }

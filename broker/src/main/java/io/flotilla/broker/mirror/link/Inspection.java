@@ -233,7 +233,7 @@ final class Inspection {
 
     private void checkOffsets(SourceView source, String pattern, SourceGroups groups) {
         groups.failures.values().forEach(this::requireAuthorized);
-        if (groups.commits.isEmpty() && groups.failures.isEmpty()) {
+        if (groups.commits.isEmpty() && groups.shareGroups.isEmpty() && groups.failures.isEmpty()) {
             warn("No matching group of the source has offsets yet, or the link's user lacks DESCRIBE on the groups");
         } else if (groups.failures.isEmpty()) {
             checkShown("group", pattern, groups.listed.keySet());

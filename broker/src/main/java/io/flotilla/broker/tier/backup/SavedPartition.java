@@ -9,10 +9,20 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A partition's committed log start and manifest: all that a restore needs to know of it. */
-public record SavedPartition(long logStartOffset, Manifest manifest) {
+/**
+ * A partition's committed log start and manifest: all that a restore needs to know of it.
+ *
+ * @param stableOffset the objects have the marker of every transaction that begins below it; or {@link #UNKNOWN}
+ */
+public record SavedPartition(long logStartOffset, Manifest manifest, long stableOffset) {
+    public static final long UNKNOWN = -1;
+
     /** A partition that never saved anything. */
     public static final SavedPartition EMPTY = new SavedPartition(0, Manifest.EMPTY);
+
+    public SavedPartition(long logStartOffset, Manifest manifest) {
+        this(logStartOffset, manifest, UNKNOWN);
+    }
 
     /** Where a restored log continues. */
     public long endOffset() {
@@ -35,12 +45,12 @@ public record SavedPartition(long logStartOffset, Manifest manifest) {
                 ? end
                 : Math.max(logStartOffset, objects.get(0).baseOffset());
         List<EpochStart> epochs = objects.isEmpty() ? List.of() : manifest.epochs();
-        return new SavedPartition(start, new Manifest(end, manifest.term() + 1, objects, epochs, end, end));
+        return new SavedPartition(start, new Manifest(end, manifest.term() + 1, objects, epochs, end, end), stableOffset);
     }
 
     /** Returns the same state with another list of objects. */
     public SavedPartition withObjects(List<RemoteObject> objects) {
-        return new SavedPartition(logStartOffset, manifest.withObjects(objects));
+        return new SavedPartition(logStartOffset, manifest.withObjects(objects), stableOffset);
     }
 
     SavedPartition after(List<RemoteObject> older) {
@@ -54,5 +64,17 @@ public record SavedPartition(long logStartOffset, Manifest manifest) {
 
     public static SavedPartition read(ByteBuf in) {
         return new SavedPartition(in.readLong(), ManifestCodec.read(in));
+    }
+
+    /** Writes a leader's save, which alone ends with the stable offset. */
+    public void writeWithStableOffset(ByteBuf out) {
+        write(out);
+        if (stableOffset != UNKNOWN) {
+            out.writeLong(stableOffset);
+        }
+    }
+
+    static SavedPartition readWithStableOffset(ByteBuf in) {
+        return new SavedPartition(in.readLong(), ManifestCodec.read(in), in.isReadable() ? in.readLong() : UNKNOWN);
     }
 }

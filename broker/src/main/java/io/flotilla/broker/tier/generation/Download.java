@@ -126,6 +126,9 @@ public final class Download implements Closeable {
             return Progress.NEEDS_LEADER;
         }
         losses.forEach(loss -> LOG.error("{} is restored without {}", id.directoryName(), loss));
+        if (base.copy().abortsUnfinished()) {
+            history.abortUnfinished();
+        }
         history.finish(base.copy().term() + 1);
         directory.logs().create(id, log);
         LOG.info(

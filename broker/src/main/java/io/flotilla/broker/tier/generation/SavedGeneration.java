@@ -15,13 +15,26 @@ import java.util.stream.Stream;
  * @param savedMs when its last records were stable, in milliseconds since the epoch; {@link #NEVER} before the first copy is complete
  * @param joined whether a rescue has joined it from several generations and manifests, whose objects may overlap
  * @param tieredNonces those objects of a joined generation that lie among the tiered ones
+ * @param abortsUnfinished whether a download aborts the {@link UnfinishedTransactions}. A base says so itself, because replicas of every
+ *     release must build the same log from it
  */
-public record SavedGeneration(int term, long savedMs, Generation generation, boolean joined, Set<Long> tieredNonces) {
+public record SavedGeneration(int term, long savedMs, Generation generation, boolean joined, Set<Long> tieredNonces, boolean abortsUnfinished) {
     public static final long NEVER = -1;
     public static final SavedGeneration NONE = new SavedGeneration(0, NEVER, Generation.EMPTY);
 
+    /** No count of nonces has this value. */
+    private static final int ABORTS_UNFINISHED = -1;
+
     public SavedGeneration(int term, long savedMs, Generation generation) {
         this(term, savedMs, generation, false, Set.of());
+    }
+
+    public SavedGeneration(int term, long savedMs, Generation generation, boolean joined, Set<Long> tieredNonces) {
+        this(term, savedMs, generation, joined, tieredNonces, false);
+    }
+
+    SavedGeneration abortingUnfinished() {
+        return new SavedGeneration(term, savedMs, generation, joined, tieredNonces, true);
     }
 
     public boolean exists() {
@@ -37,7 +50,7 @@ public record SavedGeneration(int term, long savedMs, Generation generation, boo
     }
 
     SavedGeneration with(Generation changed) {
-        return new SavedGeneration(term, savedMs, changed, joined, tieredNonces);
+        return new SavedGeneration(term, savedMs, changed, joined, tieredNonces, abortsUnfinished);
     }
 
     /** Returns the same save with another list of objects. */
@@ -52,6 +65,9 @@ public record SavedGeneration(int term, long savedMs, Generation generation, boo
 
     public void write(ByteBuf out) {
         generation.write(out.writeInt(term).writeLong(savedMs));
+        if (abortsUnfinished) {
+            out.writeInt(ABORTS_UNFINISHED);
+        }
         if (joined) {
             out.writeInt(tieredNonces.size());
             tieredNonces.forEach(out::writeLong);
@@ -62,11 +78,13 @@ public record SavedGeneration(int term, long savedMs, Generation generation, boo
         int term = in.readInt();
         long savedMs = in.readLong();
         Generation generation = Generation.read(in);
+        boolean aborts = in.isReadable() && in.getInt(in.readerIndex()) == ABORTS_UNFINISHED;
+        in.skipBytes(aborts ? Integer.BYTES : 0);
         boolean joined = in.isReadable();
         Set<Long> tieredNonces = new HashSet<>();
         for (int left = joined ? in.readInt() : 0; left > 0; left--) {
             tieredNonces.add(in.readLong());
         }
-        return new SavedGeneration(term, savedMs, generation, joined, tieredNonces);
+        return new SavedGeneration(term, savedMs, generation, joined, tieredNonces, aborts);
     }
 }

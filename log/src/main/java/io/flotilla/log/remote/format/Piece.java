@@ -1,8 +1,10 @@
 package io.flotilla.log.remote.format;
 
 import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.wire.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** A range of offsets that an {@link ObjectScan} has read, or has failed to read. */
 public sealed interface Piece {
@@ -14,7 +16,17 @@ public sealed interface Piece {
      *
      * @param aborted the aborted transactions that overlap them
      */
-    record Batches(long endOffset, ByteBuffer bytes, List<AbortedTransaction> aborted) implements Piece {}
+    record Batches(long endOffset, ByteBuffer bytes, List<AbortedTransaction> aborted) implements Piece {
+        /** Returns where the source has the abort marker of one of these batches; empty unless it was aborted. */
+        public OptionalLong abortOffset(RecordBatch batch) {
+            return aborted.stream()
+                    .filter(each -> each.producerId() == batch.producerId()
+                            && each.firstOffset() <= batch.baseOffset()
+                            && each.markerOffset() > batch.baseOffset())
+                    .mapToLong(AbortedTransaction::markerOffset)
+                    .min();
+        }
+    }
 
     /**
      * Offsets that cannot be read.

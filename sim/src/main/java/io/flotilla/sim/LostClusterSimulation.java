@@ -1,0 +1,210 @@
+package io.flotilla.sim;
+
+import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.tier.backup.Superseded;
+import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.check.Partition;
+import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.RestorePlan.Store;
+import io.flotilla.sim.cluster.SimCluster;
+import io.flotilla.sim.ledger.Ledger;
+import io.flotilla.sim.ledger.Loss;
+import io.flotilla.sim.oracles.Oracle;
+import io.flotilla.sim.world.SimBroker;
+import io.flotilla.sim.world.SimNetwork;
+import io.flotilla.sim.world.SimObjectStore;
+import io.flotilla.sim.world.SimWorld;
+import io.flotilla.sim.world.SimulationFailure;
+import io.flotilla.sim.world.Subnet;
+import io.flotilla.sim.world.Trace;
+import io.flotilla.sim.world.Variant;
+import io.flotilla.wire.message.RestoreTopicResponse;
+import io.flotilla.wire.message.SavedOffsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs the {@link Ledger} through the loss of all disks, and a restore of the empty cluster from the object store. */
+@NullMarked
+final class LostClusterSimulation {
+    /** So short that the transactions of several producers overlap. */
+    private static final int PAUSE_MS = 400;
+
+    /**
+     * What a seed does.
+     *
+     * @param oldFormat whether the store's lists and offsets lose what format version 8 added, before the restore
+     */
+    record Plan(int brokers, Store store, boolean oldFormat) {
+        static Plan draw(long seed) {
+            RandomGenerator random = new SplittableRandom(~seed);
+            return new Plan(random.nextBoolean() ? 1 : 3, random.nextBoolean() ? Store.TIERS : Store.BACKUPS, random.nextInt(4) == 0);
+        }
+    }
+
+    /** @param warned whether a restore warned that the offsets may have passed aborted output */
+    record Outcome(SimResult result, boolean warned) {}
+
+    private final SimWorld world;
+    private final RandomGenerator random;
+    private final Plan plan;
+    private final SimCluster cluster;
+    private final SimObjectStore store;
+    private final RestoreOperator operator;
+    private final Ledger ledger;
+    private final Ledger.Target target;
+    private final Map<SimBroker, MemoryFileSystem> emptyDisks = new LinkedHashMap<>();
+    private boolean warned;
+
+    private LostClusterSimulation(SimOptions options, Plan plan) {
+        this.world = new SimWorld(options.seed(), new Trace(options.readable()));
+        SimNetwork network = new SimNetwork(world);
+        this.random = world.newRandom();
+        this.plan = plan;
+        Map<String, String> properties = RestorePlan.properties(plan.store(), plan.brokers());
+        properties.put("remote.storage.backup.interval.ms", String.valueOf(250 << random.nextInt(3)));
+        // Small objects also end between two batches of one transaction.
+        properties.put("remote.storage.object.bytes", random.nextBoolean() ? "2048" : "65536");
+        this.cluster = new SimCluster(plan.brokers(), 1, world, network, new Oracle(world), Variant.RIGHT, true, properties);
+        this.store = cluster.objectStore();
+        this.operator = new RestoreOperator(network, cluster);
+        this.ledger = new Ledger(network, PAUSE_MS);
+        this.target = new Ledger.Target(Subnet.PRIMARY, plan.brokers());
+        cluster.stopObserving();
+        cluster.all().forEach(broker -> emptyDisks.put(broker, broker.disk().copy()));
+    }
+
+    static Outcome run(SimOptions options, Plan plan) {
+        LostClusterSimulation run = new LostClusterSimulation(options, plan);
+        SimWorld world = run.world;
+        SimulationFailure failure = Simulation.attempt(world, run::play, List.of(run.cluster));
+        SimResult result = new SimResult(
+                options,
+                failure,
+                world.trace().hash(),
+                world.happened(),
+                world.now(),
+                run.ledger.acknowledged().size(),
+                0,
+                run.cluster.merges(),
+                world.trace().notes());
+        return new Outcome(result, run.warned);
+    }
+
+    /** The world checks a goal only every few dozen events, which in a quiet cluster would be seconds apart. */
+    private void keepBusy() {
+        world.after(SimWorld.MILLIS, this::keepBusy);
+    }
+
+    private void play() {
+        keepBusy();
+        operator.setUp(plan.brokers(), RestorePlan.topicSettings(plan.store()));
+        startClients();
+        operator.pass(1_500);
+        long saved = ledger.mark();
+        operator.pass(1_000); // The markers of the transactions so far are written.
+        awaitSaved();
+        loseAndRestore();
+        if (random.nextInt(4) == 0) {
+            startClients();
+            awaitSaved();
+            loseAndRestore();
+        }
+        long restored = ledger.mark();
+        if (warned && !plan.oldFormat()) {
+            throw new SimulationFailure("the restore warns of offsets that waited for their markers", null);
+        }
+        startClients();
+        operator.pass(1_000);
+        ledger.check(target, new Loss(saved, restored, false));
+    }
+
+    private void startClients() {
+        ledger.startProducers(target);
+        ledger.startConsumers(target);
+    }
+
+    /** Waits until the store has the topics, and the records that this cluster has now. */
+    private void awaitSaved() {
+        MetadataImage image = cluster.broker(1).broker().image();
+        List<Replica> replicas = cluster.all().stream()
+                .flatMap(broker -> broker.broker().replicas().all().stream())
+                .toList();
+        Map<Origin, Long> ends = new LinkedHashMap<>();
+        for (Partition partition : Ledger.PARTITIONS) {
+            replicas.stream()
+                    .filter(replica -> replica.name().equals(partition.toString()))
+                    .forEach(replica -> ends.merge(origin(image, partition), replica.highWatermark(), Math::max));
+        }
+        ledger.awaitNone(() -> ends.entrySet().stream()
+                .filter(end -> !isSaved(end.getKey(), end.getValue()))
+                .map(end -> "the store lacks records of " + end.getKey())
+                .toList());
+    }
+
+    private boolean isSaved(Origin origin, long end) {
+        return store.inspect(objects -> new Backups(objects).topic(origin.clusterId(), origin.topicId()).isPresent()
+                && new RestorePoints(objects).saved(origin).endOffset() >= end);
+    }
+
+    private void loseAndRestore() {
+        MetadataImage image = cluster.broker(1).broker().image();
+        disturb();
+        world.note("all disks are lost");
+        cluster.running().forEach(SimBroker::kill);
+        ledger.stop();
+        store.heal();
+        operator.await(() -> !store.hasLateChanges(), "the store does not come to rest");
+        if (plan.oldFormat()) {
+            saveInOldFormat(image);
+        }
+        emptyDisks.forEach((broker, empty) -> broker.disk().restore(empty.copy()));
+        operator.heal();
+        warned |= operator.restoreFromStore(image).stream().anyMatch(RestoreTopicResponse.Partition::abortsPassedOutput);
+        operator.heal();
+    }
+
+    /** Lets the partitions' saved logs end at different moments. */
+    private void disturb() {
+        switch (random.nextInt(4)) {
+            case 0 -> store.slowDown(random.nextInt(50, 300) * SimWorld.MILLIS);
+            case 1 -> store.fail(0.2);
+            case 2 -> {
+                SimBroker broker = cluster.broker(1 + random.nextInt(plan.brokers()));
+                broker.kill();
+                operator.pass(random.nextInt(1_000));
+                broker.start();
+            }
+            default -> {}
+        }
+        operator.pass(random.nextInt(3_000));
+    }
+
+    private void saveInOldFormat(MetadataImage image) {
+        Revision newest = new Revision(Integer.MAX_VALUE, 0);
+        store.inspect(objects -> {
+            Backups backups = new Backups(objects);
+            for (Partition partition : plan.store() == Store.TIERS ? Ledger.PARTITIONS : List.<Partition>of()) {
+                Origin origin = origin(image, partition);
+                backups.savePartition(origin, newest, backups.partition(origin));
+            }
+            for (OffsetFolders.Folder folder : new OffsetFolders().readAll(objects, image.clusterId(), Superseded.NONE)) {
+                SavedOffsets saved = folder.saved();
+                OffsetFolders.save(objects, folder.prefix(), newest, new SavedOffsets(saved.offsets(), saved.savedMs(), true, false));
+            }
+            return true;
+        });
+    }
+
+    private static Origin origin(MetadataImage image, Partition partition) {
+        return new Origin(image.clusterId(), image.topic(partition.topic()).id(), partition.number());
+    }
+}
