@@ -46,7 +46,10 @@ final class LostClusterSimulation {
     record Plan(int brokers, Store store, boolean oldFormat) {
         static Plan draw(long seed) {
             RandomGenerator random = new SplittableRandom(~seed);
-            return new Plan(random.nextBoolean() ? 1 : 3, random.nextBoolean() ? Store.TIERS : Store.BACKUPS, random.nextInt(4) == 0);
+            return new Plan(
+                    random.nextBoolean() ? 1 : 3,
+                    random.nextBoolean() ? Store.TIERS : Store.BACKUPS,
+                    random.nextInt(4) == 0);
         }
     }
 
@@ -73,7 +76,8 @@ final class LostClusterSimulation {
         properties.put("remote.storage.backup.interval.ms", String.valueOf(250 << random.nextInt(3)));
         // Small objects also end between two batches of one transaction.
         properties.put("remote.storage.object.bytes", random.nextBoolean() ? "2048" : "65536");
-        this.cluster = new SimCluster(plan.brokers(), 1, world, network, new Oracle(world), Variant.RIGHT, true, properties);
+        this.cluster =
+                new SimCluster(plan.brokers(), 1, world, network, new Oracle(world), Variant.RIGHT, true, properties);
         this.store = cluster.objectStore();
         this.operator = new RestoreOperator(network, cluster);
         this.ledger = new Ledger(network, PAUSE_MS);
@@ -151,8 +155,9 @@ final class LostClusterSimulation {
     }
 
     private boolean isSaved(Origin origin, long end) {
-        return store.inspect(objects -> new Backups(objects).topic(origin.clusterId(), origin.topicId()).isPresent()
-                && new RestorePoints(objects).saved(origin).endOffset() >= end);
+        return store.inspect(objects ->
+                new Backups(objects).topic(origin.clusterId(), origin.topicId()).isPresent()
+                        && new RestorePoints(objects).saved(origin).endOffset() >= end);
     }
 
     private void loseAndRestore() {
@@ -168,7 +173,8 @@ final class LostClusterSimulation {
         }
         emptyDisks.forEach((broker, empty) -> broker.disk().restore(empty.copy()));
         operator.heal();
-        warned |= operator.restoreFromStore(image).stream().anyMatch(RestoreTopicResponse.Partition::abortsPassedOutput);
+        warned |=
+                operator.restoreFromStore(image).stream().anyMatch(RestoreTopicResponse.Partition::abortsPassedOutput);
         operator.heal();
     }
 
@@ -196,9 +202,14 @@ final class LostClusterSimulation {
                 Origin origin = origin(image, partition);
                 backups.savePartition(origin, newest, backups.partition(origin));
             }
-            for (OffsetFolders.Folder folder : new OffsetFolders().readAll(objects, image.clusterId(), Superseded.NONE)) {
+            for (OffsetFolders.Folder folder :
+                    new OffsetFolders().readAll(objects, image.clusterId(), Superseded.NONE)) {
                 SavedOffsets saved = folder.saved();
-                OffsetFolders.save(objects, folder.prefix(), newest, new SavedOffsets(saved.offsets(), saved.savedMs(), true, false));
+                OffsetFolders.save(
+                        objects,
+                        folder.prefix(),
+                        newest,
+                        new SavedOffsets(saved.offsets(), saved.savedMs(), true, false));
             }
             return true;
         });

@@ -73,18 +73,22 @@ final class RestoreOperator extends ScriptedCluster {
         configure(Ledger.QUEUE_SETTINGS);
         // This creates the coordinators' topic.
         insist(
-                FindCoordinatorRequest.builder().coordinatorKeys(List.of(Ledger.GROUP)).build(),
+                FindCoordinatorRequest.builder()
+                        .coordinatorKeys(List.of(Ledger.GROUP))
+                        .build(),
                 FindCoordinatorResponse.class,
                 response -> response.coordinators().get(0).errorCode());
         List<RestoreTopicResponse.Partition> partitions = new ArrayList<>();
-        for (String topic : Ledger.PARTITIONS.stream().map(Partition::topic).distinct().toList()) {
+        for (String topic :
+                Ledger.PARTITIONS.stream().map(Partition::topic).distinct().toList()) {
             var request = RestoreTopicRequest.builder()
                     .name(topic)
                     .clusterId(lost.clusterId())
                     .topicId(lost.topic(topic).id())
                     .withShareGroups(true)
                     .build();
-            RestoreTopicResponse restored = insist(request, RestoreTopicResponse.class, RestoreTopicResponse::errorCode);
+            RestoreTopicResponse restored =
+                    insist(request, RestoreTopicResponse.class, RestoreTopicResponse::errorCode);
             partitions.addAll(restored.partitions());
             for (RestoreTopicResponse.Offset each : restored.offsets()) {
                 if (each.shared()) {

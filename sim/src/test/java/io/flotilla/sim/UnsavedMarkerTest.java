@@ -73,7 +73,9 @@ class UnsavedMarkerTest {
         configure(Map.of(setting, "true"));
         write(a, "result");
         // Its offset becomes visible first, as when the offsets' marker precedes the output's.
-        var find = FindCoordinatorRequest.builder().coordinatorKeys(List.of("group")).build();
+        var find = FindCoordinatorRequest.builder()
+                .coordinatorKeys(List.of("group"))
+                .build();
         cluster.ask(find, FindCoordinatorResponse.class, FindCoordinatorResponse::errorCode);
         cluster.run(ROUNDS_MS);
         int coordinator = cluster.leaderOf("__consumer_offsets-0");
@@ -103,7 +105,8 @@ class UnsavedMarkerTest {
         cluster.run(1_000);
         write(b, "open");
         await(a::commit);
-        cluster.runUntil(() -> TransactionCluster.replica(cluster.broker(1), "out-0").log().cleanedOffset() == 3);
+        cluster.runUntil(() ->
+                TransactionCluster.replica(cluster.broker(1), "out-0").log().cleanedOffset() == 3);
         configure(Map.of("backup.enable", "true"));
         cluster.run(ROUNDS_MS);
         assertThat(savedEnd()).isZero();
@@ -114,7 +117,11 @@ class UnsavedMarkerTest {
 
     private TransactionalProducer producer(String id) {
         var producer = new TransactionalProducer(
-                client, new History(() -> 0), new Directory(client, 3), given -> {}, new Settings(id, Protocol.V2, 600_000));
+                client,
+                new History(() -> 0),
+                new Directory(client, 3),
+                given -> {},
+                new Settings(id, Protocol.V2, 600_000));
         await(producer::init);
         return producer;
     }
@@ -140,12 +147,18 @@ class UnsavedMarkerTest {
     }
 
     private long savedEnd() {
-        Origin origin = new Origin(cluster.image(1).clusterId(), cluster.image(1).topic(OUT.topic()).id(), 0);
+        Origin origin = new Origin(
+                cluster.image(1).clusterId(),
+                cluster.image(1).topic(OUT.topic()).id(),
+                0);
         return store.inspect(objects -> new RestorePoints(objects).saved(origin).endOffset());
     }
 
     private long safeOffset() {
-        return store.inspect(objects -> new OffsetFolders().readAll(objects, cluster.image(1).clusterId(), Superseded.NONE)).stream()
+        return store
+                .inspect(objects ->
+                        new OffsetFolders().readAll(objects, cluster.image(1).clusterId(), Superseded.NONE))
+                .stream()
                 .flatMap(folder -> folder.saved().offsets().stream())
                 .filter(offset -> offset.group().equals("group"))
                 .mapToLong(offset -> offset.offset() - offset.rewind())

@@ -44,7 +44,9 @@ record BackupSurvey(BackupContext context, ControllerClient brokers) {
             answer.partitions()
                     .forEach(led -> ranges.merge(
                             new PartitionId(led.topicId(), led.partition()),
-                            new Range(Math.max(0, awaitsMarkers ? led.stableOffset() : led.savedOffset()), led.highWatermark()),
+                            new Range(
+                                    Math.max(0, awaitsMarkers ? led.stableOffset() : led.savedOffset()),
+                                    led.highWatermark()),
                             Range::span));
         }
         ranges.put(PartitionId.METADATA, unsavedMetadata(answers, askedMs));

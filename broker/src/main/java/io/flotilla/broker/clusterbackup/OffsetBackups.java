@@ -236,7 +236,8 @@ final class OffsetBackups {
                         .filter(offset -> image.isKept(offset.topicId()))
                         .forEach(all::add);
             }
-            OffsetFolders.save(store, prefix, coordinator.revision(), new SavedOffsets(all, nowMs, true, awaitsMarkers));
+            OffsetFolders.save(
+                    store, prefix, coordinator.revision(), new SavedOffsets(all, nowMs, true, awaitsMarkers));
             return all;
         });
     }

@@ -137,7 +137,7 @@ public record TopicRescue(
         if (!request.dryRun()) {
             Origin target = new Origin(image.clusterId(), newId, partition);
             boolean aborts = image.features().allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS);
- rescue.saveBase(target, aborts ? new UnfinishedTransactions(objects, base).abort(target) : base);
+            rescue.saveBase(target, aborts ? new UnfinishedTransactions(objects, base).abort(target) : base);
             new Loans(objects, image, nowMs).borrow(target, base.objects().stream());
         }
         return base;

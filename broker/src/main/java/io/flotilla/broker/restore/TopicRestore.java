@@ -84,12 +84,12 @@ public final class TopicRestore {
         TopicInfo existing = image.topic(request.name());
         ClusterRestoreRecord earlier = existing == null ? null : image.restoreOf(existing.id());
         return store.run(objects -> folders.readAll(objects, request.clusterId(), request.supersededMs()))
-                .thenCompose(
-                        offsets -> earlier != null && earlier.sourceTopicId().equals(request.topicId())
-                                ? describe(earlier).thenApply(partitions -> respond(true, partitions, offsets))
-                                : store.run(this::readTopic)
-                                        .thenCompose(saved -> restore(newId, creation(saved, layers), mayPassAborts(offsets)))
-                                        .thenApply(partitions -> respond(false, partitions, offsets)));
+                .thenCompose(offsets -> earlier != null
+                                && earlier.sourceTopicId().equals(request.topicId())
+                        ? describe(earlier).thenApply(partitions -> respond(true, partitions, offsets))
+                        : store.run(this::readTopic)
+                                .thenCompose(saved -> restore(newId, creation(saved, layers), mayPassAborts(offsets)))
+                                .thenApply(partitions -> respond(false, partitions, offsets)));
     }
 
     private SavedTopic readTopic(ObjectStore objects) throws IOException {
@@ -159,7 +159,8 @@ public final class TopicRestore {
                 .anyMatch(saved -> !saved.awaitsMarkers() && !saved.offsets().isEmpty());
     }
 
-    private CompletableFuture<List<Partition>> restore(UUID newId, CreateTopicsRequest.Topic topic, boolean mayPassAborts) {
+    private CompletableFuture<List<Partition>> restore(
+            UUID newId, CreateTopicsRequest.Topic topic, boolean mayPassAborts) {
         ClusterRestoreRecord restore =
                 new ClusterRestoreRecord(newId, request.topicId(), topic.numPartitions(), List.of());
         return create(controller, rights, topic, restore, true)
@@ -224,8 +225,10 @@ public final class TopicRestore {
     private CompletableFuture<List<Partition>> describe(ClusterRestoreRecord earlier) {
         return store.forEachPartition(
                 earlier.partitions(),
-                partition -> objects -> summary(new RestorePoints(objects)
-                        .restored(new Origin(image.clusterId(), earlier.topicId(), partition)), false));
+                partition -> objects -> summary(
+                        new RestorePoints(objects)
+                                .restored(new Origin(image.clusterId(), earlier.topicId(), partition)),
+                        false));
     }
 
     private static Partition summary(RestorePoint base, boolean abortsPassedOutput) {

@@ -59,7 +59,9 @@ final class ManifestBackup implements Job {
     @Override
     public CompletableFuture<?> run() {
         Manifest manifest = leader.log().manifest();
-        long stableOffset = services.allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS) ? stable.at(manifest.endOffset()) : SavedPartition.UNKNOWN;
+        long stableOffset = services.allows(FormatGate.WHOLE_RESTORED_TRANSACTIONS)
+                ? stable.at(manifest.endOffset())
+                : SavedPartition.UNKNOWN;
         SavedPartition partition = new SavedPartition(leader.log().logStartOffset(), manifest, stableOffset);
         Revision revision = services.revision(leader.term(), leader.log().committedIndex());
         return undo.keepExpired()

@@ -102,7 +102,8 @@ final class BackupFormatTest {
 
     @Test
     void onlyABaseThatSaysSoAbortsUnfinishedTransactions() throws Exception {
-        assertThat(new RestorePoints(store).base(ORIGIN).orElseThrow().copy().abortsUnfinished()).isFalse();
+        assertThat(new RestorePoints(store).base(ORIGIN).orElseThrow().copy().abortsUnfinished())
+                .isFalse();
 
         store = emptyStore();
         put(FixtureFiles.of(8, "backup", BackupFormatTest::writeAbortingBase));

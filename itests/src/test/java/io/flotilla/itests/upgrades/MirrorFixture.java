@@ -121,7 +121,8 @@ final class MirrorFixture {
                     () -> assertThat(Clients.values(clients.consumeAll(topic))).contains(VALUES[4]));
         }
         Await.untilAsserted(this::assertOffsets);
-        Await.untilAsserted(() -> assertThat(cli.run("group describe " + QUEUE).output()).containsPattern(HELD + " +0 +5 "));
+        Await.untilAsserted(
+                () -> assertThat(cli.run("group describe " + QUEUE).output()).containsPattern(HELD + " +0 +5 "));
         cli.out("mirror promote old --yes --topics " + RETIRED);
         cli.out("topic delete " + RETIRED);
     }

@@ -45,7 +45,8 @@ public record SavedPartition(long logStartOffset, Manifest manifest, long stable
                 ? end
                 : Math.max(logStartOffset, objects.get(0).baseOffset());
         List<EpochStart> epochs = objects.isEmpty() ? List.of() : manifest.epochs();
-        return new SavedPartition(start, new Manifest(end, manifest.term() + 1, objects, epochs, end, end), stableOffset);
+        return new SavedPartition(
+                start, new Manifest(end, manifest.term() + 1, objects, epochs, end, end), stableOffset);
     }
 
     /** Returns the same state with another list of objects. */

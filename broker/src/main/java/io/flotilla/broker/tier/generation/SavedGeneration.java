@@ -18,7 +18,13 @@ import java.util.stream.Stream;
  * @param abortsUnfinished whether a download aborts the {@link UnfinishedTransactions}. A base says so itself, because replicas of every
  *     release must build the same log from it
  */
-public record SavedGeneration(int term, long savedMs, Generation generation, boolean joined, Set<Long> tieredNonces, boolean abortsUnfinished) {
+public record SavedGeneration(
+        int term,
+        long savedMs,
+        Generation generation,
+        boolean joined,
+        Set<Long> tieredNonces,
+        boolean abortsUnfinished) {
     public static final long NEVER = -1;
     public static final SavedGeneration NONE = new SavedGeneration(0, NEVER, Generation.EMPTY);
 

@@ -54,14 +54,17 @@ public final class UnfinishedTransactions {
      */
     public RestorePoint abort(Origin target) throws IOException {
         if (base.isCopy()) {
-            return new RestorePoint(base.tiered(), base.copy().abortingUnfinished(), base.missingObjects(), base.problems());
+            return new RestorePoint(
+                    base.tiered(), base.copy().abortingUnfinished(), base.missingObjects(), base.problems());
         }
-        long first = find().stream().mapToLong(AbortedTransaction::firstOffset).min().orElse(Long.MAX_VALUE);
+        long first =
+                find().stream().mapToLong(AbortedTransaction::firstOffset).min().orElse(Long.MAX_VALUE);
         List<RemoteObject> objects = new ArrayList<>();
         for (RemoteObject object : base.tiered().manifest().objects()) {
             objects.add(object.endOffset() > first ? abortIn(object, target) : object);
         }
-        return new RestorePoint(base.tiered().withObjects(objects), base.copy(), base.missingObjects(), base.problems());
+        return new RestorePoint(
+                base.tiered().withObjects(objects), base.copy(), base.missingObjects(), base.problems());
     }
 
     /** An object that is missing or has no valid index shows no records anyway. */
@@ -101,7 +104,8 @@ public final class UnfinishedTransactions {
         for (int i = objects.size() - 1; i >= 0 && left > 0; i--) {
             RemoteObject object = objects.get(i);
             RemoteObject last = objects.get(objects.size() - 1);
-            if (!object.origin().equals(last.origin()) || last.uploadedMs() - object.uploadedMs() > MAX_TRANSACTION_MS) {
+            if (!object.origin().equals(last.origin())
+                    || last.uploadedMs() - object.uploadedMs() > MAX_TRANSACTION_MS) {
                 break;
             }
             start = object.baseOffset();

@@ -26,15 +26,16 @@ public final class AbortingCopy implements ObjectStore.Content {
     }
 
     /** Stores the copy under another partition's prefix, with those of the aborts that overlap it. Blocks. */
-    public static RemoteObject put(ObjectStore store, RemoteObject source, Origin target, List<AbortedTransaction> aborts)
-            throws IOException {
+    public static RemoteObject put(
+            ObjectStore store, RemoteObject source, Origin target, List<AbortedTransaction> aborts) throws IOException {
         ObjectIndex old = new ObjectReader(store).index(source);
         List<AbortedTransaction> aborted = Stream.concat(
                         old.aborted().stream(),
                         ObjectIndex.overlapping(aborts, source.baseOffset(), source.endOffset()).stream())
                 .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
                 .toList();
-        byte[] index = new ObjectIndex(target.topicId(), target.partition(), old.blocks(), old.epochs(), aborted).encode();
+        byte[] index =
+                new ObjectIndex(target.topicId(), target.partition(), old.blocks(), old.epochs(), aborted).encode();
         AbortingCopy content = new AbortingCopy(store, source.key(), old.dataBytes(), index);
         RemoteObject copy = new RemoteObject(
                 target,
