@@ -98,6 +98,11 @@ final class FailoverSimulation {
         awaitCopiedGroups();
         // With this default, the queue drops the waiting jobs unless the standby has its start offset.
         primary.configure(ConfigRequests.group(Ledger.QUEUE, Map.of("share.auto.offset.reset", "latest")));
+        if (random.nextBoolean()) {
+            // Otherwise the queue is ahead of the link, and the standby gets no waiting job.
+            ledger.stopQueue();
+            standby.pass(1_000);
+        }
         alter(request(MirrorAction.UPDATE).bytesPerSecond(plan.bytesPerSecond()));
         standby.pass(random.nextInt(500, 3_000));
         crashIf(Crash.WHILE_COPYING);

@@ -62,6 +62,7 @@ public final class Ledger {
     private final List<Deployment> deployments = new ArrayList<>();
     private final Map<Subnet, ClientOracle> oracles = new EnumMap<>(Subnet.class);
     private final Set<SimClient> survivors = new HashSet<>();
+    private final List<SimClient> workers = new ArrayList<>();
     private final Set<String> worked = new HashSet<>();
 
     /** @param pauseMs the mean time between two transactions of a producer */
@@ -113,13 +114,20 @@ public final class Ledger {
                     (client, directory) ->
                             new Copier(client, history, directory, oracle(target), input, RESULTS, RESULTS_PER_INPUT)));
         }
-        new QueueWorker(consumers.newClient("worker"), target.brokers(), worked::add).start();
+        SimClient worker = consumers.newClient("worker");
+        workers.add(worker);
+        new QueueWorker(worker, target.brokers(), worked::add).start();
         return consumers;
     }
 
     /** Lets producers run through a recovery that loses their state. Brokers may refuse their writes, but must keep those that they acknowledge. */
     public void keepRunning(Deployment producers) {
         survivors.addAll(producers.clients());
+    }
+
+    /** Stops only the queue's workers, so that jobs wait. */
+    public void stopQueue() {
+        workers.forEach(SimClient::close);
     }
 
     /** Stops all clients. */
