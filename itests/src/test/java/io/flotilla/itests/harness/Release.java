@@ -24,6 +24,9 @@ public record Release(String classPath) {
     /** Release 0.5.0, with format version 6. */
     public static final String FIFTH_COMMIT = "bbcf7182";
 
+    /** Release 0.6.0, with format version 7. */
+    public static final String SIXTH_COMMIT = "b3b77097";
+
     /** The code under test. */
     public static final Release PRESENT = new Release(System.getProperty("java.class.path"));
 

@@ -75,7 +75,7 @@ final class RollbackTest {
     }
 
     @ParameterizedTest
-    @CsvSource({Release.FIFTH_COMMIT + ", 6", Release.FOURTH_COMMIT + ", 5"})
+    @CsvSource({Release.SIXTH_COMMIT + ", 7", Release.FIFTH_COMMIT + ", 6", Release.FOURTH_COMMIT + ", 5"})
     void anUpgradeAndItsRollbackKeepEveryRecordBackupTableAndVote(String commit, int previousFormat) throws Exception {
         store = SeaweedFs.start(TestDirectory.empty("rollback-store"));
         store.createWarehouse();
