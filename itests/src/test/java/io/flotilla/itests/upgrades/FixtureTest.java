@@ -76,6 +76,12 @@ final class FixtureTest {
             if (hasMerges) {
                 new MergeFixture(clients).assertWhole();
             }
+            if (FormatGate.SETTINGS_OF_FORMAT_8.isOpenAt(formatVersion)) {
+                new SettingsFixture(clients).assertSinceFormat8();
+            }
+            if (FormatGate.SAFE_MIRROR_OFFSETS.isOpenAt(formatVersion)) {
+                mirrors.assertSafeOffset();
+            }
             if (FormatGate.RETURN_STATUS.isOpenAt(formatVersion)) {
                 mirrors.assertTrial();
                 MirrorFixture.assertTrialStored(cluster.data(1));
