@@ -16,10 +16,14 @@ import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.mirror.MirroredAcls;
 import io.flotilla.broker.metadata.mirror.MirroredSettings;
 import io.flotilla.broker.metadata.security.AclRecords;
+import io.flotilla.broker.security.Groups;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.Acls;
+import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;
+import io.flotilla.broker.security.acl.Requester;
 import io.flotilla.broker.security.acl.ResourcePattern;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.frame.ErrorCode;
@@ -33,6 +37,7 @@ import io.flotilla.wire.message.DescribeConfigsResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -252,6 +257,34 @@ class MirrorChangesTest {
         assertThat(orders().stage()).isEqualTo(MirrorStage.MIRRORING);
         assertThat(controller.image().topic("orders").replicas()).allMatch(replicas -> replicas.size() == 3);
         assertThat(link("old").retiredTopics()).isEmpty();
+    }
+
+    @Test
+    void aRecopyNeedsTheRightToDeleteTheTopic() {
+        mirror("old", "orders");
+        act(MirrorAction.FAILOVER);
+        var local = controller.image().topic("orders");
+
+        recopyWith(Operation.ALTER);
+        assertThat(controller.image().topic("orders")).isEqualTo(local);
+
+        recopyWith(Operation.DELETE);
+        assertThat(controller.image().topic("orders").id()).isNotEqualTo(local.id());
+    }
+
+    private void recopyWith(Operation right) {
+        Principal user = Principal.user("operator");
+        Acls acls = controller
+                .image()
+                .acls()
+                .plus(new Acl(new ResourcePattern(ResourceType.TOPIC, false, "orders"), user, "*", right, true));
+        Permissions permissions = new Permissions(
+                new Authorizer(Set.of(), false, () -> acls, () -> true),
+                new Requester(user, Groups.NONE, "127.0.0.1"),
+                (operation, type, name, group) -> {});
+        var local = controller.image().topic("orders");
+        var source = new SourceTopic("orders", new UUID(2, 2), 2, 1);
+        controller.run(machine -> machine.mirrorUpdates().recopy(link("old"), local, source, NO_SETTINGS, permissions));
     }
 
     @Test

@@ -186,6 +186,27 @@ class StandbyTest {
     }
 
     @Test
+    void aRecopyNamesTheOldRecordsThatTheSourceHasDeleted() {
+        must(primary, "topic create orders -p 1");
+        produce(primary, "oldest\nolder\nkept\n", 0);
+        must(standby, "mirror create primary --topics .*");
+        await(standby, "consume orders --from-beginning --until-end", "kept");
+        failOver();
+        produce(primary, "late\n", 0);
+        must(primary, "mirror create standby --topics .*");
+        assertThat(must(primary, "mirror recopy standby")).doesNotContain("has deleted");
+
+        must(standby, "topic trim orders --partition 0 --before-offset 2 --yes");
+
+        String preview = must(primary, "mirror recopy standby");
+        assertThat(preview).contains("has deleted offsets 0 to 1 of orders-0");
+        String save = quoted(preview.substring(preview.indexOf("has deleted")), "consume");
+        assertThat(must(primary, save.split(" > ", -1)[0]))
+                .contains("oldest", "older")
+                .doesNotContain("kept");
+    }
+
+    @Test
     void aRecopySparesTheClusterThatWasPromotedLast() {
         must(primary, "topic create orders -p 1");
         must(standby, "mirror create primary --topics .*");

@@ -94,7 +94,35 @@ record Divergence(List<String> lines, boolean recopiable) {
                                                     index < copiedTo.size() ? copiedTo.get(index) : 0))
                                     .thenAccept(found -> found.forEach(line -> line.ifPresent(lines::add))));
                 })
-                .thenApply(nothing -> new Divergence(lines, true));
+                .thenCompose(nothing -> source.starts(local.name()))
+                .thenApply(starts -> {
+                    for (int index = 0; index < Math.min(copiedTo.size(), extents.size()); index++) {
+                        long deletedTo = Math.min(starts.get(index), copiedTo.get(index));
+                        deleted(local.name(), index, extents.get(index).startOffset(), deletedTo)
+                                .ifPresent(lines::add);
+                    }
+                    return new Divergence(lines, true);
+                });
+    }
+
+    /** The source may have trimmed or expired what it once copied, so this cluster has the last copy. */
+    private static Optional<String> deleted(String topic, int partition, long from, long to) {
+        return from < 0 || from >= to
+                ? Optional.empty()
+                : Optional.of(String.format(
+                        Locale.ROOT,
+                        "The source has deleted offsets %d to %d of %s-%d. Save them with `flotilla consume --partition %d --offset %d"
+                                + " --max-messages %d --until-end --isolation read_committed --json -- %s > %s-%d-old.jsonl`",
+                        from,
+                        to - 1,
+                        topic,
+                        partition,
+                        partition,
+                        from,
+                        to - from,
+                        topic,
+                        topic,
+                        partition));
     }
 
     /** The failover aborted the transactions that were open in the copy. They may have committed here, so they belong to the range. */

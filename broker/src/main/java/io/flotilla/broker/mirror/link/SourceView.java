@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class SourceView {
     private static final int TOPICS_PER_REQUEST = 200;
     private static final long LATEST = -1;
+    private static final long EARLIEST = -2;
 
     private final SourceCluster source;
     private final MetadataResponse metadata;
@@ -227,6 +228,16 @@ final class SourceView {
      * @param stable true for the last stable offset, false for the high watermark
      */
     CompletableFuture<Map<String, List<Long>>> ends(Collection<String> names, boolean stable) {
+        return offsets(names, LATEST, stable);
+    }
+
+    /** Reads the log start offset of each partition of one of {@link #names}; -1 where its leader does not tell. */
+    CompletableFuture<List<Long>> starts(String name) {
+        return offsets(List.of(name), EARLIEST, false).thenApply(starts -> Objects.requireNonNull(starts.get(name)));
+    }
+
+    private CompletableFuture<Map<String, List<Long>>> offsets(
+            Collection<String> names, long timestamp, boolean stable) {
         Map<String, List<Long>> ends = new HashMap<>();
         SortedMap<Integer, SortedMap<String, List<ListOffsetsRequest.Partition>>> byLeader = new TreeMap<>();
         for (String name : names) {
@@ -236,7 +247,7 @@ final class SourceView {
             partitions.forEach(partition -> byLeader.computeIfAbsent(partition.leaderId(), first -> new TreeMap<>())
                     .computeIfAbsent(name, first -> new ArrayList<>())
                     .add(new ListOffsetsRequest.Partition(
-                            partition.partitionIndex(), partition.leaderEpoch(), LATEST)));
+                            partition.partitionIndex(), partition.leaderEpoch(), timestamp)));
         }
         return Futures.gather(
                         byLeader.entrySet(),
