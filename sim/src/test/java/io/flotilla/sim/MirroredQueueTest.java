@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Which jobs a share group gets after it has moved to the standby. The source has five, and the group has finished three. */
 class MirroredQueueTest extends MirrorScenario {
     private static final String GROUP = "workers";
+    private static final byte DELETE = 4;
     private static final int ROUNDS_MS = 3_000;
 
     @RegisterExtension
@@ -64,7 +65,62 @@ class MirroredQueueTest extends MirrorScenario {
         alter(1, "kafka", FAIL_OVER);
         awaitState(PROMOTED);
         produce(leader(STANDBY), plain("new"));
-        assertThat(jobs()).containsExactly(2L);
+        // The link has never had all output, so no finished job is safe.
+        assertThat(jobs()).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void aFailoverDeliversTheFinishedJobsWhoseOutputIsMissing() {
+        finishAJobWhoseOutputLags();
+        assertThat(notices()).contains("repeats up to 1 of its finished jobs");
+        assertThat(jobsAfter(FAIL_OVER)).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void aNewMetadataLeaderKeepsTheSafeStart() {
+        finishAJobWhoseOutputLags();
+        STANDBY.forEach(broker -> cluster.broker(broker).kill());
+        STANDBY.forEach(broker -> cluster.broker(broker).start());
+        awaitState(COPYING);
+        cluster.run(3 * ROUNDS_MS);
+        assertThat(notices()).contains("finished jobs");
+        assertThat(jobsAfter(FAIL_OVER)).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void theStartFollowsOnceTheOutputIsCopied() {
+        finishAJobWhoseOutputLags();
+        source.highWatermarkLimit = Long.MAX_VALUE;
+        cluster.run(ROUNDS_MS);
+        assertThat(notices()).doesNotContain("finished jobs");
+        assertThat(jobsAfter(FAIL_OVER)).containsExactly(4L, 5L);
+    }
+
+    /** The source has one partition, so the result follows the jobs. Its fetches leave the result out. */
+    private void finishAJobWhoseOutputLags() {
+        link("kafka");
+        source.highWatermarkLimit = source.end;
+        source.append(plain("result3"));
+        source.queueStart = 4;
+        cluster.run(ROUNDS_MS);
+    }
+
+    @Test
+    void aNewLinkWarnsOfAGroupThatThisClusterHasUsed() {
+        link("kafka");
+        AlterMirrorRequest create = AlterMirrorRequest.builder()
+                .link("kafka")
+                .topics("t")
+                .groups(".*")
+                .dryRun(true)
+                .build();
+        alter(1, "kafka", DELETE);
+        assertThat(ask(1, create).warnings()).noneMatch(warning -> warning.contains("old offsets"));
+
+        seek(coordinator(1), 1);
+        assertThat(ask(1, create).warnings())
+                .anyMatch(
+                        warning -> warning.contains("keep their old offsets here, and would repeat records: workers"));
     }
 
     @Test

@@ -43,12 +43,12 @@ final class GroupSync {
 
     private final Map<String, MirrorTopic> mirrors;
 
-    /** The source's commits, each with its distance from the safe offset. Empty before format version 8. */
+    /** The source's commits and start offsets, each with its distance from the safe offset. Empty before format version 8. */
     private final Map<Place, SavedOffsets.Offset> rewinds = new HashMap<>();
 
     private int copiedGroups;
 
-    private record Place(String group, UUID topicId, int partition) {}
+    record Place(String group, UUID topicId, int partition) {}
 
     GroupSync(Round round, MirrorPartitions local, List<String> drained, Map<String, List<Long>> promotedEnds) {
         this.promotedEnds = promotedEnds;
@@ -66,11 +66,23 @@ final class GroupSync {
         // A busy exactly-once group always has offsets pending, and only a promotion must wait for those.
         return SourceGroups.read(round.services(), round.link().name(), pattern, round.source(), !drained.isEmpty())
                 .thenCompose(source -> settings.run(round, pattern, source)
-                        .thenCompose(nothing -> findSafeOffsets(source, safeOffsets))
-                        .thenCompose(nothing -> copy(source))
-                        .thenCompose(nothing -> new ShareGroupSync(round, local, drained, incomplete::putIfAbsent)
-                                .run(pattern, source.shareGroups))
+                        .thenCompose(nothing -> readQueues(pattern, source))
+                        .thenCompose(queues -> findSafeOffsets(source, queues, safeOffsets)
+                                .thenCompose(nothing -> copy(source))
+                                .thenCompose(nothing -> new ShareGroupSync(
+                                                round, local, drained, rewinds, incomplete::putIfAbsent)
+                                        .run(
+                                                queues,
+                                                !safeOffsets.overdue().ranges().isEmpty())))
                         .thenAccept(copied -> copiedGroups += copied));
+    }
+
+    private CompletableFuture<SourceShareGroups> readQueues(String pattern, SourceGroups source) {
+        return SourceShareGroups.read(
+                round.services(),
+                round.link().name(),
+                pattern,
+                round.followed().isEmpty() ? Map.of() : source.shareGroups);
     }
 
     int copiedGroups() {
@@ -83,7 +95,8 @@ final class GroupSync {
         return incomplete.get(topicId);
     }
 
-    private CompletableFuture<Void> findSafeOffsets(SourceGroups source, SafeOffsets safeOffsets) {
+    private CompletableFuture<Void> findSafeOffsets(
+            SourceGroups source, SourceShareGroups queues, SafeOffsets safeOffsets) {
         List<SavedOffsets.Offset> committed = new ArrayList<>();
         source.commits.forEach((id, commits) -> commits.forEach(commit -> {
             MirrorTopic mirror = round.followed().get(commit.topic());
@@ -92,6 +105,12 @@ final class GroupSync {
                         id, mirror.topicId(), commit.partition(), commit.offset(), commit.metadata(), 0, ""));
             }
         }));
+        queues.starts.forEach((id, topics) -> topics.forEach((name, starts) -> starts.forEach((partition, start) -> {
+            MirrorTopic mirror = round.followed().get(name);
+            if (mirror != null && start >= 0) {
+                committed.add(new SavedOffsets.Offset(id, mirror.topicId(), partition, start, "", 0, ""));
+            }
+        })));
         if (committed.isEmpty() || !round.image().features().allows(FormatGate.SAFE_MIRROR_OFFSETS)) {
             return Futures.done();
         }

@@ -203,7 +203,13 @@ final class Inspection {
             // First, so that the limit on warnings never hides it.
             MissingTopics.describe(image, link, topicPattern, matching, groups.topics(source))
                     .ifPresent(missing -> warnings.add(0, "The " + missing));
-            return SourceGroupSettings.read(services, link, pattern, source.cluster(), groups)
+            return SourceShareGroups.read(services, link, pattern, groups.shareGroups)
+                    .thenAccept(queues -> queues.starts.forEach((id, starts) -> {
+                        if (starts.keySet().stream().anyMatch(matching::contains)) {
+                            groupsWithOffsets.add(id);
+                        }
+                    }))
+                    .thenCompose(nothing -> SourceGroupSettings.read(services, link, pattern, source.cluster(), groups))
                     .thenAccept(settings ->
                             settings.failures.values().stream().limit(1).forEach(this::warn));
         });

@@ -6,12 +6,12 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.metadata.GroupConfigs;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.mirror.rules.GroupTopics;
-import io.flotilla.broker.mirror.source.SourceConnection;
 import io.flotilla.broker.mirror.source.SourceException;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CopyGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeMirrorsResponse;
+import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.ShareOffsetsRequest.Copy;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +27,8 @@ import java.util.function.BiConsumer;
 
 /**
  * One round's work on share groups. It creates them here, and copies their start offsets in each mirror until this cluster uses the group in
- * that topic. A promotion waits for a failure that may pass, but not for a source that lacks or denies the request.
+ * that topic. A failover rewinds no queue, so only a promotion's last round copies a start that is not yet safe.
+ * A promotion waits for a failure that may pass, but not for a source that lacks or denies the request.
  */
 final class ShareGroupSync {
     private static final int GROUPS_AT_A_TIME = 50;
@@ -35,36 +36,52 @@ final class ShareGroupSync {
     private final Round round;
     private final MirrorPartitions local;
     private final Set<String> drained;
+    private final Map<GroupSync.Place, SavedOffsets.Offset> rewinds;
     private final BiConsumer<UUID, String> incomplete;
     private final GroupConfigs configs;
+
+    /** By group: the finished jobs between its copied start offsets and the source's. */
+    private final SortedMap<String, Long> repeats = new TreeMap<>();
+
     private int copiedGroups;
 
     /**
      * @param drained the names of the mirrors that may open after this round
+     * @param rewinds the source's start offsets, each with its distance from the safe one
      * @param incomplete takes a mirror that must not open yet, and the reason
      */
-    ShareGroupSync(Round round, MirrorPartitions local, Set<String> drained, BiConsumer<UUID, String> incomplete) {
+    ShareGroupSync(
+            Round round,
+            MirrorPartitions local,
+            Set<String> drained,
+            Map<GroupSync.Place, SavedOffsets.Offset> rewinds,
+            BiConsumer<UUID, String> incomplete) {
         this.round = round;
         this.local = local;
         this.drained = drained;
+        this.rewinds = rewinds;
         this.incomplete = incomplete;
         this.configs = new GroupConfigs(round.services().config());
     }
 
     /**
-     * Copies the matching groups, and returns how many it copied.
+     * Copies the groups, and returns how many it copied.
      *
-     * @param coordinators by id, the source's share groups
+     * @param overdue whether the safe offsets have waited for more than one round
      */
-    CompletableFuture<Integer> run(String pattern, Map<String, SourceConnection> coordinators) {
-        if (coordinators.isEmpty() || round.followed().isEmpty()) {
+    CompletableFuture<Integer> run(SourceShareGroups source, boolean overdue) {
+        if (source.starts.isEmpty() && source.failures.isEmpty()) {
             return CompletableFuture.completedFuture(0);
         }
-        return round.services()
-                .matching(round.link().name(), pattern, coordinators.keySet())
-                .thenCompose(ids -> SourceShareGroups.read(ids, coordinators))
-                .thenCompose(this::copy)
-                .thenApply(nothing -> copiedGroups);
+        return copy(source).thenApply(nothing -> {
+            if (overdue) {
+                repeats.forEach((id, jobs) -> report(
+                        id,
+                        "its start offsets wait for output that may be missing, so it repeats up to " + jobs
+                                + " of its finished jobs here"));
+            }
+            return copiedGroups;
+        });
     }
 
     private CompletableFuture<Void> copy(SourceShareGroups source) {
@@ -107,6 +124,15 @@ final class ShareGroupSync {
                 }
                 // A partition that was added after the group's last fetch has no state, and all its jobs wait.
                 long start = starts.getOrDefault(number, 0L);
+                SavedOffsets.Offset saved = rewinds.get(new GroupSync.Place(id, mirror.topicId(), number));
+                if (saved != null && saved.rewind() > 0 && !drained.contains(name)) {
+                    repeats.merge(id, saved.rewind(), Long::sum);
+                    long safe = start - saved.rewind();
+                    // A new metadata leader knows no safe start yet, but the stored one stays safe.
+                    copies.add(new Copy(
+                            mirror.topicId(), number, Math.min(safe, partition.copiedOffset()), safe == 0, false));
+                    continue;
+                }
                 // Kafka stores no start before the first acknowledgement. So take the end at which the mirror first
                 // catches up,
                 // or the reset after a failover would skip the jobs that came since.

@@ -31,8 +31,16 @@ final class SourceShareGroups {
 
     private SourceShareGroups() {}
 
-    /** Asks each group's coordinator. Never fails. */
-    static CompletableFuture<SourceShareGroups> read(List<String> ids, Map<String, SourceConnection> coordinators) {
+    /** Asks the coordinators of the matching groups. */
+    static CompletableFuture<SourceShareGroups> read(
+            LinkServices services, String link, String pattern, Map<String, SourceConnection> coordinators) {
+        return coordinators.isEmpty()
+                ? CompletableFuture.completedFuture(new SourceShareGroups())
+                : services.matching(link, pattern, coordinators.keySet()).thenCompose(ids -> read(ids, coordinators));
+    }
+
+    private static CompletableFuture<SourceShareGroups> read(
+            List<String> ids, Map<String, SourceConnection> coordinators) {
         SourceShareGroups groups = new SourceShareGroups();
         Map<SourceConnection, List<String>> byCoordinator = new LinkedHashMap<>();
         ids.forEach(id -> byCoordinator
