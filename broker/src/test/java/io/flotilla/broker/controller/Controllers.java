@@ -75,14 +75,15 @@ public final class Controllers {
     public static Controllers withBrokers(int count, Map<String, String> properties) {
         Controllers controller = new Controllers(properties);
         for (int id = 0; id < count; id++) {
-            controller.live.connected(id, 100);
-            controller.run(machine -> machine.registerBroker(registration(controller.lastId(), 100)));
+            controller.join(id);
         }
         return controller;
     }
 
-    private int lastId() {
-        return image().brokers().isEmpty() ? 0 : image().brokers().lastKey() + 1;
+    /** Registers a live broker. */
+    public void join(int id) {
+        live.connected(id, 100);
+        run(machine -> machine.registerBroker(registration(id, 100)));
     }
 
     public static RegisterBrokerRequest registration(int id, long incarnation) {

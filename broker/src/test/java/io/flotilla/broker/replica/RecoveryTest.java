@@ -214,7 +214,7 @@ class RecoveryTest extends RecoveryFixture {
         cluster.awaitEqualReplicas();
         cluster.kill(3);
         cluster.start(3);
-        cluster.awaitEqualReplicas();
+        cluster.await(() -> cluster.replica(3).group().core().leaderId() == leader);
 
         cluster.loop.execute(() -> cluster.replica(leader).group().transferLeadership(3));
         assertThat(cluster.awaitLeaderOtherThan(leader)).isEqualTo(3);

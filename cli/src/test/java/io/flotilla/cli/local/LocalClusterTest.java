@@ -159,7 +159,7 @@ class LocalClusterTest {
         assertThat(cluster.brokers().get(0).problems())
                 .singleElement()
                 .asString()
-                .startsWith(file + ":11: unknown");
+                .startsWith(file + ":" + Files.readAllLines(file).size() + ": unknown");
         assertThat(cluster.running()).hasSize(2);
 
         cluster.stop(TIMEOUT_MS, broker -> {});

@@ -89,8 +89,20 @@ class CompactedReplayTest {
         GroupMachine machine = bed.newMachine(NO_TIMERS);
         log.forEach(machine::replay);
         machine.loaded();
-        List<Object> facts = new ArrayList<>(List.of(
-                machine.list().response(), machine.fetchAll(GROUP, false).response()));
+        List<Object> facts = new ArrayList<>(List.of(machine.list().response()));
+        // An offset's distance from the previous commit is not stored, so compaction may change it.
+        machine.fetchAll(GROUP, false)
+                .response()
+                .forEach((topic, offsets) -> offsets.forEach((partition, offset) -> facts.add(List.of(
+                        topic,
+                        partition,
+                        offset.offset(),
+                        offset.leaderEpoch(),
+                        offset.metadata(),
+                        offset.commitTimestamp(),
+                        offset.expireTimestamp(),
+                        offset.topicId(),
+                        offset.origin()))));
         ConsumerGroups groups = machine.type(ConsumerGroups.class);
         if (groups.contains(GROUP)) {
             Roster<ConsumerState, ConsumerMember, PartitionId> group = groups.group(GROUP);

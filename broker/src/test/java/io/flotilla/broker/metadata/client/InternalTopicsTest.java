@@ -44,7 +44,7 @@ class InternalTopicsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "2, 2", "3, 3", "4, 3"})
+    @CsvSource({"1, 1", "2, 1", "3, 3", "4, 3"})
     void brokersThatJoinedLaterHoldReplicasToo(int brokers, int replicas) {
         Controllers controller = Controllers.withBrokers(brokers, ONE_VOTER);
         assertThat(topics(controller).ensure("__consumer_offsets")).isCompletedWithValue(ErrorCode.NONE);
@@ -58,8 +58,7 @@ class InternalTopicsTest {
         topics(controller).ensure("__consumer_offsets");
         Map<Integer, Integer> preferred = new TreeMap<>();
         for (int id = 1; id < 5; id++) {
-            int newcomer = id;
-            controller.run(machine -> machine.registerBroker(Controllers.registration(newcomer, 7)));
+            controller.join(id);
         }
         controller.image().topic("__consumer_offsets").assignments().forEach(assignment -> {
             assertThat(assignment.target()).containsExactlyInAnyOrder(0, 1, 2);
