@@ -67,13 +67,13 @@ tests:
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaLogDirectoryFailed",severity="critical",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaDiskFull",severity="critical",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaBrokerDown",severity="warning",job="flotilla",instance="b1"}'}
-          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaDiskFilling",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
-          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaNoSpaceForRepair",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsAtMinimum",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaPartitionsUnderReplicated",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaReplicasStopped",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaCorruptionFound",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaFrequentElections",severity="warning",job="flotilla"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaDiskFilling",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
+          - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaNoSpaceForRepair",severity="warning",job="flotilla"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaSlowDisk",severity="warning",job="flotilla",instance="b1",directory="/data"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaEventLoopDelayed",severity="warning",job="flotilla",instance="b1"}'}
           - {value: 1, labels: 'ALERTS{alertstate="firing",alertname="FlotillaClockSkew",severity="warning",job="flotilla",instance="b1",reason="clock_skew"}'}

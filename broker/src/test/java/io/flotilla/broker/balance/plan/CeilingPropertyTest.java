@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** Draws clusters and reshapes them. The test keeps its own account of the disks, and ends moves late and in any order. */
 @Tag("ci")
-@Tag("ci")
 class CeilingPropertyTest {
     private static final int SEEDS = Integer.getInteger("flotilla.planner.seeds", 150);
     private static final int CEILING = 85;
