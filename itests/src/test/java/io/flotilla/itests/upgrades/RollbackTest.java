@@ -60,8 +60,11 @@ final class RollbackTest {
 
     private final StoredTopics stored = new StoredTopics(clients);
 
-    /** The name of each step, which is also that of its topic, its record, and its schema with the id index + 1. */
+    /** The name of each step, which is also that of its topic, its record, and its schema. */
     private final List<String> steps = new ArrayList<>();
+
+    /** The id that each step's registration returned. Ids skip ahead after a restart. */
+    private final Map<String, Integer> schemaIds = new HashMap<>();
 
     private SeaweedFs store;
 
@@ -179,7 +182,8 @@ final class RollbackTest {
         clients.createTopic(name, 1);
         clients.produce(new TopicPartition(name, 0), name);
         RegistryAt registry = registries.get(steps.size() % registries.size());
-        Await.untilAsserted(() -> registry.register(name, name).orFail());
+        Await.untilAsserted(() -> schemaIds.put(
+                name, registry.register(name, name).orFail().get("id").asInt()));
         mirror.source().produce(new TopicPartition(MIRRORED, 0), name);
         mirror.awaitCopy(MIRRORED);
         stored.add(name);
@@ -195,7 +199,7 @@ final class RollbackTest {
                 Await.untilAsserted(() -> {
                     var version =
                             registry.get("/subjects/" + name + "/versions/1").orFail();
-                    assertThat(version.get("id").asInt()).isEqualTo(steps.indexOf(name) + 1);
+                    assertThat(version.get("id").asInt()).isEqualTo(schemaIds.get(name));
                     assertThat(version.get("schema").asText()).isEqualTo(RegistryAt.schema(name));
                 });
             }
