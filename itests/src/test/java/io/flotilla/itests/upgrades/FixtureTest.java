@@ -64,7 +64,7 @@ final class FixtureTest {
 
             assertServed(formatVersion, clients);
             if (formatVersion >= SchemaFixture.SINCE_FORMAT) {
-                schemas.assertWhole();
+                schemas.assertWhole(formatVersion);
             }
             MirrorFixture mirrors = new MirrorFixture(clients);
             if (formatVersion >= MirrorFixture.SINCE_FORMAT) {

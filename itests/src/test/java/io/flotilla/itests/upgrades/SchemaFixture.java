@@ -13,6 +13,9 @@ import java.util.Map;
 final class SchemaFixture {
     static final int SINCE_FORMAT = 5;
 
+    /** The fixture's cluster has mirrors, so its registry starts beyond the ids that their source may have issued. */
+    private static final int SKIPS_IDS_SINCE_FORMAT = 8;
+
     private static final Map<String, String> EDITION = Map.of(
             "schemaType", "PROTOBUF",
             "schema", "edition = '2023'; message Order { int32 id = 1 [features.field_presence = IMPLICIT]; }");
@@ -31,15 +34,21 @@ final class SchemaFixture {
     }
 
     /** Also registers a schema. */
-    void assertWhole() throws Exception {
-        assertThat(registry.get("/schemas/ids/1").orFail().get("schema").asText())
+    void assertWhole(int formatVersion) throws Exception {
+        int firstId = formatVersion < SKIPS_IDS_SINCE_FORMAT
+                ? 1
+                : registry.get("/subjects/avro/versions/1").orFail().get("id").asInt();
+        assertThat(registry.get("/schemas/ids/" + firstId)
+                        .orFail()
+                        .get("schema")
+                        .asText())
                 .isEqualTo(RegistryAt.schema("Job"));
         // The stored text is spelled differently, so the registry must parse it to find it.
         assertThat(registry.send("POST", "/subjects/edition", EDITION)
                         .orFail()
                         .get("id")
                         .asInt())
-                .isEqualTo(2);
-        assertThat(registry.register("new", "New").orFail().get("id").asInt()).isGreaterThan(3);
+                .isEqualTo(firstId + 1);
+        assertThat(registry.register("new", "New").orFail().get("id").asInt()).isGreaterThan(firstId + 2);
     }
 }
