@@ -109,6 +109,8 @@ public final class BalanceWorkload implements Workload {
         for (DescribeBalanceResponse.Broker broker : response.brokers()) {
             if (broker.state() == BrokerState.MAINTENANCE.code()) {
                 set(broker.brokerId(), BrokerState.MAINTENANCE, BrokerState.ACTIVE);
+            } else if (waitsForItsRack(broker, response)) {
+                set(broker.brokerId(), BrokerState.DECOMMISSIONING, BrokerState.ACTIVE);
             }
         }
         boolean atRest = response.brokers().size() == cluster.size()
@@ -116,6 +118,17 @@ public final class BalanceWorkload implements Workload {
                 && response.brokers().stream()
                         .allMatch(broker -> broker.state() == BrokerState.ACTIVE.code() && broker.totalBytes() > 0);
         return atRest ? null : "the brokers are not at rest: " + response;
+    }
+
+    /** A reassignment can make a partition need a rack whose last broker is leaving. The operator then cancels that decommission. */
+    private static boolean waitsForItsRack(DescribeBalanceResponse.Broker broker, DescribeBalanceResponse response) {
+        return broker.state() == BrokerState.DECOMMISSIONING.code()
+                && broker.blocker() != null
+                && broker.blocker().contains("suitable rack")
+                && broker.rack() != null
+                && response.brokers().stream()
+                        .noneMatch(other -> other.state() != BrokerState.DECOMMISSIONING.code()
+                                && broker.rack().equals(other.rack()));
     }
 
     private void plan() {
