@@ -44,8 +44,12 @@ final class Coroutine {
             THREADS.execute(() -> runFor(simulation));
         }
         try {
-            if (!simulationsTurn.tryAcquire(DEADLOCK_SECONDS, TimeUnit.SECONDS)) {
-                throw new SimulationFailure("a task blocks on another task without FileSystem.newLock or join", null);
+            // In short waits, so that a suspended process does not look deadlocked.
+            for (int seconds = 1; !simulationsTurn.tryAcquire(1, TimeUnit.SECONDS); seconds++) {
+                if (seconds == DEADLOCK_SECONDS) {
+                    throw new SimulationFailure(
+                            "a task blocks on another task without FileSystem.newLock or join", null);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
