@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.tier.backup.Backups;
 import io.flotilla.broker.tier.backup.Superseded;
+import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.broker.tier.generation.RestorePoint;
 import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.broker.tier.generation.SupersededHistory;
@@ -131,6 +132,46 @@ class SupersededHistoryTest {
         restore(snapshot);
 
         assertThat(saved(Superseded.LAST)).containsExactly("old", "lost");
+    }
+
+    @ParameterizedTest
+    @CsvSource({TIERED + ",true", TIERED + ",false", COPIED + ",true", COPIED + ",false"})
+    void aRestoreKeepsAHistoryWithoutAReadableList(String setting, boolean isCorrupt) {
+        List<MemoryFileSystem> snapshot = begin(setting);
+        write("lost");
+        write("lost too");
+        loseLists(isCorrupt);
+        restore(snapshot);
+        write("new");
+
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
+        assertThat(times().stream().map(this::saved)).containsExactly(List.of("old", "lost", "lost too"));
+        assertThat(rescue(times().get(0)).partitions())
+                .extracting(RescueTopicResponse.Partition::endOffset)
+                .containsExactly(3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TIERED, COPIED})
+    void aCorruptListAloneSupersedesNothing(String setting) {
+        begin(setting);
+        loseLists(true);
+        restart();
+        write("new");
+
+        assertThat(saved(Superseded.NONE)).containsExactly("old", "new");
+        assertThat(times()).isEmpty();
+    }
+
+    private void loseLists(boolean isCorrupt) {
+        brokers().forEach(SimBroker::kill);
+        for (String folder : List.of(Generations.folder(origin), Backups.manifestFolder(origin))) {
+            if (isCorrupt) {
+                store.objects().subMap(folder, folder + "~").values().forEach(list -> list[list.length / 2] ^= 1);
+            } else {
+                store.expire(key -> key.startsWith(folder));
+            }
+        }
     }
 
     @ParameterizedTest

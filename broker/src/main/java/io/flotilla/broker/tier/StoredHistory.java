@@ -39,7 +39,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the store has of a partition when a term begins. Corrupt lists count as empty. Methods that take the store block.
+ * What the store has of a partition when a term begins. Where a list is lost, the objects count. Methods that take the store block.
  *
  * @param newestObjects the tiered objects from the end of the saved manifest on that no superseded history keeps yet, with their sizes
  * @param kept what earlier leaders have superseded, oldest first
@@ -56,11 +56,10 @@ record StoredHistory(
         SavedPartition tiered = unlessCorrupt(store, objects -> Optional.of(new Backups(objects).partition(origin)))
                 .orElse(SavedPartition.EMPTY);
         Generations generations = new Generations(store, origin);
-        SavedGeneration copy =
-                unlessCorrupt(store, objects -> generations.newest()).orElse(SavedGeneration.NONE);
+        Optional<SavedGeneration> listed = unlessCorrupt(store, objects -> generations.newest());
 
         List<RestorePoint> kept = new ArrayList<>();
-        if (copy.exists()) {
+        if (listed.filter(SavedGeneration::exists).isPresent()) {
             unlessCorrupt(store, objects -> generations.superseded())
                     .ifPresent(old -> kept.add(new RestorePoint(SavedPartition.EMPTY, old, List.of())));
         }
@@ -72,6 +71,8 @@ record StoredHistory(
                         history.keys().forEach(keptKeys::add);
                     });
         }
+
+        SavedGeneration copy = listed.isPresent() ? listed.get() : UnlistedCopy.rebuild(store, origin, keptKeys);
 
         long from = Math.min(
                 ownEndOffset,
@@ -204,15 +205,10 @@ record StoredHistory(
             long size = newestObjects.getOrDefault(name, 0L);
             try {
                 ObjectIndex index = new ObjectReader(store).index(origin, name, size);
-                RemoteObject object = new RemoteObject(
+                RemoteObject object = index.toObject(
                         origin,
-                        name.baseOffset(),
-                        name.endOffset(),
-                        name.term(),
-                        name.nonce(),
+                        name,
                         size,
-                        (int) (size - index.dataBytes()),
-                        index.maxTimestamp(),
                         lastSaved().map(RemoteObject::uploadedMs).orElse(Math.max(0, index.maxTimestamp())));
                 manifest = manifest.apply(
                         manifest.index() + 1,

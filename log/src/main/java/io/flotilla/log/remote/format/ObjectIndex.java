@@ -3,6 +3,9 @@ package io.flotilla.log.remote.format;
 import io.flotilla.log.fs.Checksum;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.remote.EpochStart;
+import io.flotilla.log.remote.ObjectName;
+import io.flotilla.log.remote.Origin;
+import io.flotilla.log.remote.RemoteObject;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -50,6 +53,20 @@ public record ObjectIndex(
     /** The largest timestamp, or -1. */
     public long maxTimestamp() {
         return blocks.stream().mapToLong(Block::maxTimestamp).max().orElseThrow();
+    }
+
+    /** Describes the object that has this index, for a list that lacks it. */
+    public RemoteObject toObject(Origin origin, ObjectName name, long size, long uploadedMs) {
+        return new RemoteObject(
+                origin,
+                name.baseOffset(),
+                name.endOffset(),
+                name.term(),
+                name.nonce(),
+                size,
+                (int) (size - dataBytes()),
+                maxTimestamp(),
+                uploadedMs);
     }
 
     /** The number of the first block that ends after an offset; the number of blocks if none does. */
