@@ -23,16 +23,14 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
             Workload.STEADY_6K,
             Workload.HIGHEST_RATE,
             Workload.SERVICES_50,
+            Workload.PIPELINE_TLS,
+            Workload.REPLAY,
+            Workload.REPLAY_TLS,
             Workload.TRANSACTIONS_16,
             Workload.QUIET_WAIT,
             Workload.CRASH_START,
             Workload.FAILOVER);
     private static final Set<Workload> BESIDE_THE_FLOOR = EnumSet.of(Workload.PRODUCE_1K, Workload.SPREAD_300);
-    private static final Set<Workload> ALONE = EnumSet.of(Workload.CONSUME_1K);
-
-    /** Slow, or nearly the same in every round. */
-    private static final Set<Workload> ALONE_AND_ONCE = EnumSet.of(
-            Workload.VOLUME_16K, Workload.VOLUME_2K, Workload.LONG_LINE, Workload.ROUND_TRIPS, Workload.PARTITIONS_10K);
 
     /** The gap varies threefold from kill to kill. */
     private static final int KILLS = 10;
@@ -49,8 +47,9 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
         if (named.contains(SystemUnderTest.BARE_DURABLE)) {
             all.addAll(BESIDE_THE_FLOOR);
         }
-        all.addAll(ALONE);
-        all.addAll(ALONE_AND_ONCE);
+        if (!references.isEmpty()) {
+            all.add(Workload.PARTITIONS_10K);
+        }
         return new Plan(List.copyOf(all), true, references);
     }
 
@@ -90,7 +89,7 @@ record Plan(List<Workload> workloads, boolean standard, List<SystemUnderTest> re
         if (workload == Workload.FAILOVER) {
             return Math.max(KILLS, asked);
         }
-        return ALONE_AND_ONCE.contains(workload) ? 1 : asked;
+        return workload == Workload.PARTITIONS_10K ? 1 : asked;
     }
 
     /** The most GB that brokers hold at a time. */

@@ -121,6 +121,7 @@ final class Session implements AutoCloseable {
         Workload.Cluster kind = workloads.get(0).cluster();
         if (!smoke
                 && (kind == Workload.Cluster.WARM
+                        || kind == Workload.Cluster.ENCRYPTED
                         || kind == Workload.Cluster.TRANSACTIONAL
                         || kind == Workload.Cluster.SHARED
                         || kind == Workload.Cluster.SECURED)) {
@@ -136,6 +137,7 @@ final class Session implements AutoCloseable {
         return switch (kind) {
             case WARM, TRANSACTIONAL, SHARED -> start(system, programs, heap, QUICK_DELETION, false);
             case MODELLED -> start(system, programs.secured(false), heap, QUICK_DELETION, true);
+            case ENCRYPTED -> start(system, programs.secured(true), heap, QUICK_DELETION, false);
             case SECURED -> start(system, programs.secured(true), heap, "", false);
             case EMPTY -> start(system, programs, heap, "", false);
             case LARGE -> start(system, programs, LARGE_HEAP, "", false);

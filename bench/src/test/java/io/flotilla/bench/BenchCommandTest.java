@@ -106,10 +106,21 @@ class BenchCommandTest {
                         Workload.STEADY_6K,
                         Workload.HIGHEST_RATE,
                         Workload.SERVICES_50,
+                        Workload.PIPELINE_TLS,
+                        Workload.REPLAY,
+                        Workload.REPLAY_TLS,
                         Workload.TRANSACTIONS_16,
                         Workload.QUIET_WAIT,
                         Workload.CRASH_START,
                         Workload.FAILOVER);
+    }
+
+    @Test
+    void kafkaRunsTheWholeStandardPlanAndTlsWorkloadsShareACluster() {
+        Plan plan = Plan.standardWith(List.of(), List.of(), false);
+
+        assertThat(workloads(plan, SystemUnderTest.KAFKA)).isEqualTo(plan.workloads());
+        assertThat(plan.byCluster()).hasSize(3).contains(List.of(Workload.PIPELINE_TLS, Workload.REPLAY_TLS));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Repeats a load until its figure stops improving. Not thread-safe. */
@@ -49,7 +50,7 @@ public final class WarmUp {
     /**
      * Saves {@link #SETTLED} and {@link #SECONDS} in the target's step. A smoke run gets one repetition.
      *
-     * @param load about 20 s of it; returns the watched figure and {@link Jvms#COMPILER_SHARE}
+     * @param load 10 to 20 s of it; returns the watched figure and {@link Jvms#COMPILER_SHARE}
      */
     void run(Target target, Jvms.Window<IOException> load) throws IOException {
         Stopwatch stopwatch = new Stopwatch();
@@ -80,6 +81,14 @@ public final class WarmUp {
         double change = median(key, end) / median(key, end - SPAN) - 1;
         double gain = better == Better.HIGHER ? change : -change;
         return gain < LEAST_GAIN && median(Jvms.COMPILER_SHARE, end) <= MAX_COMPILER_SHARE_PCT;
+    }
+
+    /** The highest median of three repetitions in a row; 0 if there were fewer. */
+    double highestMedian() {
+        return IntStream.rangeClosed(SPAN, repetitions.size())
+                .mapToDouble(end -> median(key, end))
+                .max()
+                .orElse(0);
     }
 
     private double median(String figure, int end) {

@@ -93,7 +93,15 @@ public enum Workload {
             "50 producers send " + Services.RECORDS_PER_SECOND
                     + " keyed records/s of 1 KB to 50 consumers in 5 groups, which commit offsets",
             Services.METRICS,
-            Services::new),
+            Services::smallClients),
+    PIPELINE_TLS(
+            "pipeline_tls",
+            "one producer sends " + Services.PIPELINE_RECORDS_PER_SECOND
+                    + " keyed records/s of 1 KB over 96 partitions to 3 groups, with SASL_SSL, also between brokers, and ACLs",
+            Services.PIPELINE_METRICS,
+            Services::pipeline),
+    REPLAY("replay", "one consumer rereads batches of 16 KB from the page cache", Replay.METRICS, Replay::new),
+    REPLAY_TLS("replay_tls", "replay with SASL_SSL and ACLs", Replay.METRICS, Replay::new),
     LAGGING_READERS(
             "lagging_readers",
             "records of 1 KB at half of the rate that goes, alone and while 20 consumers read from the start, 40 MB/s in all",
@@ -220,7 +228,9 @@ public enum Workload {
     public enum Cluster {
         /** One for all such workloads and all rounds. No other system runs meanwhile. */
         WARM,
-        /** The same for transactions alone. Kafka reaches a lower rate on a cluster that other loads have used. */
+        /** The same with TLS, passwords and ACLs. */
+        ENCRYPTED,
+        /** Like {@link #WARM}, for transactions alone. Kafka reaches a lower rate on a cluster that other loads have used. */
         TRANSACTIONAL,
         /** The same on modelled volumes and lines, in plaintext. */
         MODELLED,
@@ -234,7 +244,7 @@ public enum Workload {
         LARGE;
 
         public boolean outlivesRounds() {
-            return this == WARM || this == TRANSACTIONAL || this == MODELLED;
+            return this == WARM || this == ENCRYPTED || this == TRANSACTIONAL || this == MODELLED;
         }
     }
 
@@ -272,10 +282,11 @@ public enum Workload {
 
     public Cluster cluster() {
         return switch (this) {
-            case STEADY_6K, CONSUME_1K, HIGHEST_RATE, SERVICES_50, SHARE_8, QUIET_WAIT, CRASH_START, FAILOVER ->
+            case STEADY_6K, CONSUME_1K, HIGHEST_RATE, SERVICES_50, REPLAY, SHARE_8, QUIET_WAIT, CRASH_START, FAILOVER ->
                 Cluster.WARM;
             case TRANSACTIONS_1, TRANSACTIONS_16 -> Cluster.TRANSACTIONAL;
             case VOLUME_16K, VOLUME_2K, LONG_LINE, ROUND_TRIPS -> Cluster.MODELLED;
+            case PIPELINE_TLS, REPLAY_TLS -> Cluster.ENCRYPTED;
             case TLS_1K -> Cluster.SECURED;
             case PARTITIONS_10K, TOPICS_3K, TOPICS_SERIES, TOPICS_30K, PARTITIONS_50K -> Cluster.EMPTY;
             case PARTITIONS_100K -> Cluster.LARGE;
@@ -310,11 +321,11 @@ public enum Workload {
             case STEADY_6K, HIGHEST_RATE, TRANSACTIONS_16, LONG_LINE -> 12 * Math.min(1, 2 * scale);
             case LATENCY_FRACTIONS -> 30 * Math.min(1, 2 * scale);
             case PRODUCE_1K -> 18 * scale;
-            case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K -> 6 * scale;
+            case PRODUCE_100B, PRODUCE_LZ4, PRODUCE_ZSTD, CONSUME_1K, REPLAY, REPLAY_TLS -> 6 * scale;
             case SHARE_8, CRASH_START -> 8 * scale;
             case LAGGING_READERS -> 35 * Math.min(1, 2 * scale);
             case LATENCY_CURVE -> 15 * Math.min(1, 2 * scale);
-            case VOLUME_2K -> 4 * Math.min(1, 2 * scale);
+            case VOLUME_2K, PIPELINE_TLS -> 4 * Math.min(1, 2 * scale);
             default -> 0;
         };
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.NullMarked;
 
-/** The README's table: the rows of a comparison with Kafka that pass the rules of {@link Reliability}. */
+/** The README's table: the rows of a comparison with Kafka that pass the rules of {@link Reliability}, and those about reads. */
 @NullMarked
 final class Headlines {
     private final Comparison comparison;
@@ -34,7 +34,18 @@ final class Headlines {
 
     private List<List<String>> rows() {
         add("Highest rate from kcat" + diskRate(), Workload.HIGHEST_RATE, "mb_s", "MB/s");
-        add("Transactions of 16 producers", Workload.TRANSACTIONS_16, "commits_s", "commits/s");
+        add("Transactions of 16 producers in the best minute", Workload.TRANSACTIONS_16, "best_commits_s", "commits/s");
+        addIfMeasured("Replay by one consumer", Workload.REPLAY, "mb_s", "MB/s");
+        addIfMeasured("Brokers' CPU for a replay", Workload.REPLAY, "cpu_s_per_gb", "s/GB");
+        addIfMeasured("Replay by one consumer over TLS", Workload.REPLAY_TLS, "mb_s", "MB/s");
+        addIfMeasured("Brokers' CPU for a replay over TLS", Workload.REPLAY_TLS, "cpu_s_per_gb", "s/GB");
+        addIfMeasured(
+                "Brokers' CPU for a TLS pipeline of 500 records/s to three groups",
+                Workload.PIPELINE_TLS,
+                "cpu_cores",
+                "cores");
+        addIfMeasured("Median end-to-end latency of that pipeline", Workload.PIPELINE_TLS, "p50_ms", "ms");
+        add("p99 end-to-end latency of that pipeline", Workload.PIPELINE_TLS, "p99_ms", "ms");
         add("Brokers' CPU for 100 small clients", Workload.SERVICES_50, "cpu_s_per_gb", "s/GB");
         add("Brokers' CPU at 6,000 records/s", Workload.STEADY_6K, "cpu_s_per_gb", "s/GB");
         add("p99 latency at 6,000 records/s", Workload.STEADY_6K, "p99_ms", "ms");
@@ -53,12 +64,21 @@ final class Headlines {
 
     private void add(String label, Workload workload, String key, String unit) {
         if (new Reliability(comparison, workload, key).holds()) {
+            addIfMeasured(label, workload, key, unit);
+        }
+    }
+
+    /** Adds even an unreliable figure, whose range and marks then warn the reader. */
+    private void addIfMeasured(String label, Workload workload, String key, String unit) {
+        if (comparison.median(FLOTILLA, workload, key).isPresent()
+                && comparison.median(KAFKA, workload, key).isPresent()) {
             rows.add(List.of(label + ", " + unit, cell(FLOTILLA, workload, key), cell(KAFKA, workload, key)));
         }
     }
 
     private String cell(SystemUnderTest system, Workload workload, String key) {
         return Spread.of(comparison.figures(system.option(), workload.option(), key))
-                .text();
+                        .text()
+                + Caveats.of(comparison, system, workload.option(), key);
     }
 }

@@ -17,7 +17,6 @@ final class SizingModel {
     private static final int NETWORK_MB_S = 1_250;
     private static final int REPLICAS = 3;
     private static final int CONSUMER_GROUPS = 2;
-    private static final int REPLICAS_PER_BROKER = 100_000;
 
     /** The benchmark's brokers have one event loop. */
     private static final Cluster MEASURED = new Cluster(3, 2.1, 4.1);
@@ -66,10 +65,12 @@ final class SizingModel {
     }
 
     private String markdown() {
-        double read = input(Workload.CONSUME_1K, "cpu_s_per_gb");
+        // Figures that older releases saved have no replay.
+        double read = comparison
+                .median(SystemUnderTest.FLOTILLA, Workload.CONSUME_1K, "cpu_s_per_gb")
+                .orElseGet(() -> input(Workload.REPLAY, "cpu_s_per_gb"));
         Costs small = costs(Workload.STEADY_6K, read);
         Costs large = costs(Workload.HIGHEST_RATE, read);
-        double heapKib = input(Workload.PARTITIONS_10K, "heap_kb_per_replica");
         if (!missing.isEmpty()) {
             return "The last run lacks " + String.join(", ", missing) + ", so it gives no model.";
         }
@@ -93,11 +94,7 @@ final class SizingModel {
                 To be safe, the model applies it to all CPU of default batches:
 
                 %s
-                100,000 idle replicas take %s GB of heap.
-                """.formatted(
-                        broker.markdown(),
-                        new Rows(headings, clusters).markdown(),
-                        Numbers.text(heapKib * 1024 * REPLICAS_PER_BROKER / 1e9));
+                """.formatted(broker.markdown(), new Rows(headings, clusters).markdown());
     }
 
     private Costs costs(Workload workload, double readSecondsPerGb) {

@@ -28,4 +28,15 @@ class WarmUpTest {
 
         assertThat(warmUp.isSettled()).isEqualTo(settled);
     }
+
+    @ParameterizedTest
+    @CsvSource({"90 160 167 170 130 134, 167", "100 100 900 100 100, 100", "10 20 30 40, 30", "50 60, 0"})
+    void theBestMinuteIgnoresOneLuckyRepetition(String rates, double best) {
+        WarmUp warmUp = new WarmUp("rate", WarmUp.Better.HIGHER);
+        for (String rate : rates.split(" ", -1)) {
+            warmUp.add(Map.of("rate", Double.valueOf(rate)));
+        }
+
+        assertThat(warmUp.highestMedian()).isEqualTo(best);
+    }
 }

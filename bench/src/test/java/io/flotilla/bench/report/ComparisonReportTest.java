@@ -11,6 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes reports into copies of the project's README, production guide and benchmarks page. */
 class ComparisonReportTest {
@@ -80,6 +82,33 @@ class ComparisonReportTest {
                 .content()
                 .contains("| p99 latency at 6,000 records/s, ms | 3 (2 to 4) | 10 |", "Kafka 9.9.9", "## Limits")
                 .doesNotContain("Highest rate from kcat");
+    }
+
+    @Test
+    void theReadmeShowsReadsWhoeverWinsAndWithTheirMarks() throws IOException {
+        write(
+                "comparison",
+                run("flotilla", "replay", Map.of("cpu_s_per_gb", 2.0, "settled", 0.0)),
+                run("kafka", "replay", Map.of("cpu_s_per_gb", 1.0, "settled", 1.0)),
+                run("flotilla", "pipeline_tls", Map.of("cpu_cores", 1.0, "settled", 1.0)),
+                run("kafka", "pipeline_tls", Map.of("cpu_cores", 2.0, "settled", 1.0, "timely_share", 0.5)),
+                run("flotilla", "replay_tls", Map.of("cpu_s_per_gb", 3.0, "settled", 1.0)));
+
+        assertThat(readme)
+                .content()
+                .contains("a replay, s/GB | 2 [unsettled] | 1 |", "three groups, cores | 1 | 2 [behind] |")
+                .doesNotContain("a replay over TLS, s/GB");
+    }
+
+    @Test
+    void theReadmeShowsTheBestRateOfTransactions() throws IOException {
+        Run ours =
+                run("flotilla", "transactions_16", Map.of("commits_s", 519.0, "best_commits_s", 530.0, "settled", 1.0));
+        Run theirs =
+                run("kafka", "transactions_16", Map.of("commits_s", 134.0, "best_commits_s", 167.0, "settled", 1.0));
+        write("comparison", ours, ours, ours, theirs, theirs, theirs);
+
+        assertThat(readme).content().contains("best minute, commits/s | 530 | 167 |");
     }
 
     @Test
@@ -174,26 +203,23 @@ class ComparisonReportTest {
                 .content()
                 .contains("was interrupted after 7 minutes", "Failed: kafka partitions_10k: no leaders")
                 .contains("| serving_s | s | 8 | - | 20 | - | 0.40x |");
-        assertThat(guide).content().contains("lacks `cpu_s_per_gb` of `consume_1k`");
+        assertThat(guide).content().contains("lacks `cpu_s_per_gb` of `replay`");
     }
 
-    @Test
-    void theSizingModelFollowsFromTheRows() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"replay", "consume_1k"})
+    void theSizingModelFollowsFromTheRows(String reads) throws IOException {
         write(
                 "comparison",
                 run("flotilla", "highest_rate", Map.of("cpu_s_per_gb", 10.0, "disk_bytes_per_byte", 1.25)),
                 run("flotilla", "steady_6k", Map.of("cpu_s_per_gb", 94.0, "disk_bytes_per_byte", 1.61)),
-                run("flotilla", "consume_1k", Map.of("cpu_s_per_gb", 1.0)),
-                run("flotilla", "partitions_10k", Map.of("heap_kb_per_replica", 10.0)));
+                run("flotilla", reads, Map.of("cpu_s_per_gb", 1.0)));
 
         assertThat(guide)
                 .content()
                 .contains("| Default batches | 1.61 | 62 MB/s | 188 MB/s | 50 MB/s |")
                 .contains("| Large batches | 1.25 | 80 MB/s | 188 MB/s | 400 MB/s |")
-                .contains(
-                        "| 3 | 2.1 | 70 MB/s | 240 MB/s |",
-                        "| 9 | 2.6 | 173 MB/s | 720 MB/s |",
-                        "take 1.02 GB of heap");
+                .contains("| 3 | 2.1 | 70 MB/s | 240 MB/s |", "| 9 | 2.6 | 173 MB/s | 720 MB/s |");
     }
 
     @Test

@@ -27,15 +27,24 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A {@link ResidentLoad} that acts like several small services: each topic has its own producers and one consumer group, all with default settings.
+ * A {@link ResidentLoad} that acts like several small services: each topic has its own producers and consumer groups, all with default settings.
  * So consumers commit their offsets every 5 s. It times each keyed record from when it was due until a consumer has it.
  */
 @NullMarked
 public final class ServicesLoad {
-    public static final int TOPICS = 5;
+    /** Partitions, producers and groups count per topic, and members per group. */
+    public record Shape(int topics, int partitions, int producers, int groups, int members) {
+        public String argument() {
+            return topics + "," + partitions + "," + producers + "," + groups + "," + members;
+        }
 
-    /** Also the number of producers and of consumers of each topic. */
-    public static final int PARTITIONS = 10;
+        static Shape parse(String argument) {
+            int[] counts = Arrays.stream(argument.split(",", -1))
+                    .mapToInt(Integer::parseInt)
+                    .toArray();
+            return new Shape(counts[0], counts[1], counts[2], counts[3], counts[4]);
+        }
+    }
 
     /** The figure with the share of records that a consumer had within a second. */
     public static final String TIMELY_SHARE = "timely_share";
@@ -46,15 +55,17 @@ public final class ServicesLoad {
     private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
     private final BlockingQueue<Long> latencies = new LinkedBlockingQueue<>();
 
-    /** Consumers that own exactly one partition. */
+    /** Consumers that own exactly their share of the partitions. */
     private final AtomicInteger balanced = new AtomicInteger();
 
     private final Random random = new Random(1);
     private final byte[] payload = new byte[RECORD_BYTES];
     private final Jvms jvms;
     private final int recordsPerSecond;
+    private final Shape shape;
 
-    private ServicesLoad(Jvms jvms, int recordsPerSecond) {
+    private ServicesLoad(Jvms jvms, int recordsPerSecond, Shape shape) {
+        this.shape = shape;
         this.jvms = jvms;
         this.recordsPerSecond = recordsPerSecond;
         random.nextBytes(payload);
@@ -64,9 +75,10 @@ public final class ServicesLoad {
         return "bench-service-" + number;
     }
 
-    /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, records per second. */
+    /** Runs the load. Arguments: bootstrap servers, the brokers' process ids, records per second, shape. */
     public static void main(String[] arguments) throws Exception {
-        ServicesLoad load = new ServicesLoad(Jvms.parse(arguments[1]), Integer.parseInt(arguments[2]));
+        ServicesLoad load =
+                new ServicesLoad(Jvms.parse(arguments[1]), Integer.parseInt(arguments[2]), Shape.parse(arguments[3]));
         load.connect(arguments[0]);
         ResidentLoad.serve(seconds -> load.jvms.settled(1, () -> load.measure(seconds)));
     }
@@ -86,7 +98,8 @@ public final class ServicesLoad {
         figures.put("records_s", (double) recordsPerSecond);
         figures.put("p50_ms", ConnectionLoad.quantile(nanos, 0.5));
         figures.put("p99_ms", ConnectionLoad.quantile(nanos, 0.99));
-        figures.put("cpu_s_per_gb", brokers * 1e9 / nanos.length / RECORD_BYTES);
+        figures.put("cpu_s_per_gb", brokers * 1e9 / recordsPerSecond / seconds / RECORD_BYTES);
+        figures.put("cpu_cores", brokers / stopwatch.seconds());
         figures.put("busy_cores", (brokers + clients) / stopwatch.seconds());
         figures.put(TIMELY_SHARE, (double) timely / nanos.length);
         return figures;
@@ -94,20 +107,24 @@ public final class ServicesLoad {
 
     /** Starts all clients and waits until the groups are balanced. They run until the program ends. */
     private void connect(String bootstrap) throws TimeoutException, InterruptedException {
-        for (int i = 0; i < TOPICS * PARTITIONS; i++) {
+        for (int i = 0; i < shape.topics() * shape.producers(); i++) {
             producers.add(new KafkaProducer<>(
                     ClientSettings.of(bootstrap, Map.of()), new ByteArraySerializer(), new ByteArraySerializer()));
-            String topic = topic(i % TOPICS);
-            Properties settings =
-                    ClientSettings.of(bootstrap, Map.of("group.id", topic, "auto.offset.reset", "earliest"));
+        }
+        int groups = shape.topics() * shape.groups();
+        int consumers = groups * shape.members();
+        for (int i = 0; i < consumers; i++) {
+            String topic = topic(i % shape.topics());
+            Properties settings = ClientSettings.of(
+                    bootstrap, Map.of("group.id", "bench-readers-" + i % groups, "auto.offset.reset", "earliest"));
             Thread consumer = new Thread(() -> consume(settings, topic));
             consumer.setDaemon(true);
             consumer.start();
         }
         Stopwatch waiting = new Stopwatch();
-        while (balanced.get() < producers.size()) {
+        while (balanced.get() < consumers) {
             if (waiting.seconds() > TIMEOUT_SECONDS) {
-                throw new TimeoutException("only " + balanced + " consumers own one partition each");
+                throw new TimeoutException("only " + balanced + " consumers own their share of the partitions");
             }
             Thread.sleep(100);
         }
@@ -122,14 +139,14 @@ public final class ServicesLoad {
                     latencies.add(
                             System.nanoTime() - ByteBuffer.wrap(record.value()).getLong());
                 }
-                int now = consumer.assignment().size() == 1 ? 1 : 0;
+                int now = consumer.assignment().size() == shape.partitions() / shape.members() ? 1 : 0;
                 balanced.addAndGet(now - counted);
                 counted = now;
             }
         }
     }
 
-    /** Sends from each producer in turn, and returns the sorted latencies in nanoseconds once consumers have every record. */
+    /** Sends from each producer in turn, and returns the sorted latencies in nanoseconds once every group has every record. */
     private long[] exchange(int seconds) throws TimeoutException, InterruptedException {
         int records = recordsPerSecond * seconds;
         long start = System.nanoTime();
@@ -142,13 +159,16 @@ public final class ServicesLoad {
                     ByteBuffer.allocate(Long.BYTES).putLong(random.nextLong()).array();
             byte[] value = ByteBuffer.wrap(payload.clone()).putLong(due).array();
             // A lost record shows below, when no consumer receives it.
-            var unused = producers.get(i % producers.size()).send(new ProducerRecord<>(topic(i % TOPICS), key, value));
+            var unused = producers
+                    .get(i % producers.size())
+                    .send(new ProducerRecord<>(topic(i % shape.topics()), key, value));
         }
         List<Long> received = new ArrayList<>();
-        while (received.size() < records) {
+        int expected = records * shape.groups();
+        while (received.size() < expected) {
             Long latency = latencies.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (latency == null) {
-                throw new TimeoutException("consumers received " + received.size() + " of " + records + " records");
+                throw new TimeoutException("consumers received " + received.size() + " of " + expected + " records");
             }
             received.add(latency);
         }
