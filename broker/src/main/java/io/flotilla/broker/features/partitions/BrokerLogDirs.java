@@ -89,7 +89,7 @@ final class BrokerLogDirs implements LogDirs {
                 ErrorCode.NONE,
                 text(directory.path()),
                 totalBytes(directory),
-                directory.isHanging() ? 0 : bytesOrUnknown(directory::freeSpace),
+                directory.isHanging() ? 0 : bytesOrUnknown(() -> usableBytes(directory)),
                 sizes,
                 directory.load(),
                 isSlow.test(directory),
@@ -106,6 +106,12 @@ final class BrokerLogDirs implements LogDirs {
                         false,
                         0)));
         return described;
+    }
+
+    /** The replicas' sizes include the appends that wait for the disk, so the balancer must not take that space for free. */
+    private static long usableBytes(LogDirectory directory) throws IOException {
+        long queued = directory.queuedBytes();
+        return Math.max(0, directory.freeSpace() - queued);
     }
 
     /** Each question to a disk that hangs would keep one of the broker's shared threads. */
