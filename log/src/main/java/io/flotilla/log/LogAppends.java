@@ -79,7 +79,7 @@ final class LogAppends {
             batches.release();
             if (log.config().writeCaching() && lastConfiguration() > lastConfiguration) {
                 // It counts once it is synced, which may else be much later.
-                log.writer().steps().reportDone(log.generation(), log.lastIndex(), log.lastTerm());
+                log.writer().steps().reportDone(log.generation(), log.lastIndex());
             }
             if (awaited) {
                 log.writer().kickAfterTurn();
@@ -111,8 +111,7 @@ final class LogAppends {
         void queue(ByteBuf batches) {
             if (end > start) {
                 ByteBuf bytes = batches.retainedSlice(start, end - start);
-                TailChunk chunk =
-                        log.tail().add(state.active(), position, bytes, firstIndex, state.lastIndex(), log.lastTerm());
+                TailChunk chunk = log.tail().add(state.active(), position, bytes, firstIndex, state.lastIndex());
                 log.writer().append(chunk, log.generation());
                 log.reads()
                         .appended(

@@ -209,7 +209,7 @@ public final class PartitionLog extends LogView {
         tail.truncateFrom(index);
         disk().truncated(index - 1);
         writer.steps().truncate(removed, state().active());
-        writer.steps().reportDone(disk().generation(), lastIndex(), lastTerm());
+        writer.steps().reportDone(disk().generation(), lastIndex());
         snapshots.truncatedFrom(index, state());
         writer.kick();
     }
@@ -249,7 +249,7 @@ public final class PartitionLog extends LogView {
         snapshots.replacedAt(snapshot.index());
         disk().truncated(0);
         writer.steps().install(snapshot.index(), bytes, state().active().baseOffset(), store.removals()::add);
-        writer.steps().reportDone(disk().generation(), snapshot.index(), snapshot.term());
+        writer.steps().reportDone(disk().generation(), snapshot.index());
         writer.kick();
     }
 
@@ -533,15 +533,14 @@ public final class PartitionLog extends LogView {
     /** What the background reports, on the loop. */
     private final class Progress implements WriteProgress {
         @Override
-        public void done(int ofGeneration, long lastIndex, int term, boolean synced) {
+        public void done(int ofGeneration, long lastIndex, boolean synced) {
             if (ofGeneration != disk().generation() || !isUsable()) {
                 return;
             }
             boolean news = disk().done(lastIndex, synced, state().configurations());
             settle();
             if (news) {
-                long index = disk().durableIndex();
-                listener.durable(index, index == lastIndex ? term : termAt(index));
+                listener.durable(disk().durableIndex());
             }
         }
 

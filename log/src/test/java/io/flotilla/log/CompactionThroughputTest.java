@@ -49,7 +49,7 @@ class CompactionThroughputTest {
         PartitionLog log = opened.log();
         log.start(tasks.loop, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {
+            public void durable(long lastIndex) {
                 log.committed(lastIndex);
             }
 

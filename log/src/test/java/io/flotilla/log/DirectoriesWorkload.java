@@ -293,7 +293,7 @@ final class DirectoriesWorkload {
             cut = true;
             log.start(tasks.loop, new LogListener() {
                 @Override
-                public void durable(long lastIndex, int ofTerm) {
+                public void durable(long lastIndex) {
                     stable = Math.max(stable, lastIndex);
                 }
 

@@ -224,7 +224,7 @@ class DiskFailureTest {
         PartitionLog other = ((OpenResult.Opened) result).log();
         other.start(fixture.tasks.loop, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {}
+            public void durable(long lastIndex) {}
 
             @Override
             public void failed(LogFailure failure) {

@@ -55,7 +55,7 @@ class LogDirectoryTest {
         PartitionLog log = ((OpenResult.Opened) result).log();
         log.start(tasks.loop, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {}
+            public void durable(long lastIndex) {}
 
             @Override
             public void failed(LogFailure failure) {}

@@ -133,7 +133,7 @@ public final class LogFixture {
         durable.clear();
         log.start(tasks.loop, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {
+            public void durable(long lastIndex) {
                 durable.add(lastIndex);
             }
 

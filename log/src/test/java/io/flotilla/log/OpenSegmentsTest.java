@@ -53,7 +53,7 @@ class OpenSegmentsTest {
             PartitionLog log = ((OpenResult.Opened) result).log();
             log.start(fixture.tasks.loop, new LogListener() {
                 @Override
-                public void durable(long lastIndex, int term) {}
+                public void durable(long lastIndex) {}
 
                 @Override
                 public void failed(LogFailure cause) {}

@@ -70,7 +70,7 @@ class RedoTest {
         PartitionLog log = ((OpenResult.Opened) opened).log();
         log.start(fixture.tasks.loop, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {}
+            public void durable(long lastIndex) {}
 
             @Override
             public void failed(LogFailure cause) {}

@@ -120,7 +120,7 @@ final class VolumeLoad implements AutoCloseable {
         PartitionLog log = ((OpenResult.Opened) opened).log();
         log.start(fixture.tasks.loop, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {
+            public void durable(long lastIndex) {
                 acknowledged += lastIndex - log.committedIndex();
                 for (long index = log.committedIndex(); index < lastIndex && !arrived.isEmpty(); index++) {
                     waits.add(fixture.nanos - arrived.remove());

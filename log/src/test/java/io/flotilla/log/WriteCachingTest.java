@@ -101,7 +101,7 @@ class WriteCachingTest {
             assertThat(other.flags().isIncomplete()).isFalse();
             other.start(fixture.tasks.loop, new LogListener() {
                 @Override
-                public void durable(long lastIndex, int term) {}
+                public void durable(long lastIndex) {}
 
                 @Override
                 public void failed(LogFailure failure) {}
@@ -164,6 +164,19 @@ class WriteCachingTest {
         assertThat(disk.durableIndex()).isEqualTo(4);
         assertThat(disk.done(7, true, configurations)).isTrue();
         assertThat(disk.durableIndex()).isEqualTo(7);
+    }
+
+    /** A new replica can learn that its whole log has expired before its disk has written it. */
+    @Test
+    void theDiskMayReportEntriesThatRetentionHasDropped() {
+        fixture.log.append(Batches.records(Compression.NONE, 60, 1), 3, 0);
+        long configuration = fixture.log.append(Batches.voters(new byte[1]), 3, 0);
+        fixture.log.append(Batches.logStart(fixture.log.logEndOffset()), 3, 0);
+        fixture.log.committed(fixture.log.lastIndex());
+        assertThat(fixture.log.firstIndex()).isGreaterThan(configuration);
+
+        fixture.tasks.runAll();
+        assertThat(fixture.durable).contains(configuration - 1).endsWith(fixture.log.lastIndex());
     }
 
     /** Recovery relies on it to tell what an interrupted write leaves from damage. */

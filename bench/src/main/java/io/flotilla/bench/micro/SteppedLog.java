@@ -37,7 +37,7 @@ public final class SteppedLog {
         log = ((OpenResult.Opened) opened).log();
         log.start(loop::add, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {
+            public void durable(long lastIndex) {
                 durable = lastIndex;
                 log.committed(lastIndex);
             }

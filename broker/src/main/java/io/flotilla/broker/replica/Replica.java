@@ -450,7 +450,7 @@ public final class Replica extends ReplicaView {
     /** Hears of the disk. */
     private final class DiskEvents implements LogListener {
         @Override
-        public void durable(long lastIndex, int lastTerm) {
+        public void durable(long lastIndex) {
             wake();
             forcedSyncs.written();
             storage.durable(lastIndex);

@@ -66,7 +66,7 @@ class LogCommandTest {
         PartitionLog log = ((OpenResult.Opened) result).log();
         log.start(Runnable::run, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {}
+            public void durable(long lastIndex) {}
 
             @Override
             public void failed(LogFailure cause) {}

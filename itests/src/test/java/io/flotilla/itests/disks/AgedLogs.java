@@ -70,7 +70,7 @@ final class AgedLogs {
     private void age(PartitionLog log) {
         log.start(tasks::add, new LogListener() {
             @Override
-            public void durable(long lastIndex, int term) {}
+            public void durable(long lastIndex) {}
 
             @Override
             public void failed(LogFailure cause) {

@@ -3,10 +3,10 @@ package io.flotilla.log.model;
 /** Hears what the disk has done for one log. Called on the log's loop. */
 public interface LogListener {
     /**
-     * Everything up to the entry with this index and term is durable (with {@code write.caching}: written). Rises, except
+     * Everything up to this index is durable (with {@code write.caching}: written). Rises, except
      * that it starts over below a truncation.
      */
-    void durable(long lastIndex, int term);
+    void durable(long lastIndex);
 
     /**
      * The log dropped segments that had to wait for a compaction's swap, so its first index rose outside any call of its owner. Otherwise

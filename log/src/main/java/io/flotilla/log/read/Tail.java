@@ -61,12 +61,11 @@ public final class Tail {
      * @param segment where they belong
      * @param position of the first in the segment file
      * @param batches never changed from now on, readable from 0; ownership passes
-     * @param term term of the last entry
      * @return the new chunk, which may hold a copy of the batches
      */
-    public TailChunk add(Segment segment, long position, ByteBuf batches, long firstIndex, long lastIndex, int term) {
+    public TailChunk add(Segment segment, long position, ByteBuf batches, long firstIndex, long lastIndex) {
         ByteBuf kept = shared.compactIfWasteful(batches);
-        TailChunk chunk = new TailChunk(segment, position, kept, firstIndex, lastIndex, term);
+        TailChunk chunk = new TailChunk(segment, position, kept, firstIndex, lastIndex);
         add(chunk);
         return chunk;
     }
@@ -128,10 +127,8 @@ public final class Tail {
     private static TailChunk headOf(TailChunk chunk, long index) {
         BatchCursor cursor = new BatchCursor().wrap(chunk.bytes());
         long next = chunk.firstIndex();
-        int term = 0;
         while (next < index && cursor.next() == BatchCursor.Step.BATCH) {
             RecordBatch batch = cursor.batch();
-            term = batch.partitionLeaderEpoch();
             next += batch.isRaftEntry() ? 1 : batch.offsetCount();
         }
         if (next != index) {
@@ -139,7 +136,7 @@ public final class Tail {
         }
         int length = cursor.batch().position() + cursor.batch().sizeInBytes();
         ByteBuf bytes = chunk.bytes().retainedSlice(0, length);
-        return new TailChunk(chunk.segment(), chunk.position(), bytes, chunk.firstIndex(), index - 1, term);
+        return new TailChunk(chunk.segment(), chunk.position(), bytes, chunk.firstIndex(), index - 1);
     }
 
     /** Lets a selection take from the chunk that holds an index, and those after it. */

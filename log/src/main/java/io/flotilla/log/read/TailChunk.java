@@ -11,9 +11,8 @@ import io.netty.buffer.ByteBuf;
  * @param bytes the batches; never changed, readable from 0
  * @param firstIndex index of the first entry
  * @param lastIndex index of the last entry
- * @param term term of the last entry
  */
-public record TailChunk(Segment segment, long position, ByteBuf bytes, long firstIndex, long lastIndex, int term) {
+public record TailChunk(Segment segment, long position, ByteBuf bytes, long firstIndex, long lastIndex) {
     /** Length in bytes. */
     public int size() {
         return bytes.readableBytes();

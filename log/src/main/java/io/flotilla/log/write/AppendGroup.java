@@ -30,7 +30,6 @@ final class AppendGroup {
             ByteBuf bytes,
             int generation,
             long lastIndex,
-            int term,
             int entries,
             boolean partial)
             implements WriteQueue.Work {
@@ -49,13 +48,13 @@ final class AppendGroup {
         /** The first bytes, with a reference of their own. */
         Append head(int length) {
             ByteBuf head = bytes.retainedSlice(bytes.readerIndex(), length);
-            return new Append(segment, start, position, head, generation, lastIndex - entries, term, 0, true);
+            return new Append(segment, start, position, head, generation, lastIndex - entries, 0, true);
         }
 
         /** What follows the {@link #head}, with a reference of its own. */
         Append after(int length) {
             ByteBuf rest = bytes.retainedSlice(bytes.readerIndex() + length, bytes.readableBytes() - length);
-            return new Append(segment, start, position + length, rest, generation, lastIndex, term, entries, false);
+            return new Append(segment, start, position + length, rest, generation, lastIndex, entries, false);
         }
     }
 

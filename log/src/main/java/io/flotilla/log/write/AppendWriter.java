@@ -119,6 +119,6 @@ final class AppendWriter {
     }
 
     private Runnable reportOf(Append done, boolean synced) {
-        return () -> progress.done(done.generation(), done.lastIndex(), done.term(), synced);
+        return () -> progress.done(done.generation(), done.lastIndex(), synced);
     }
 }

@@ -49,8 +49,8 @@ public final class LogSteps {
     }
 
     /** Reports progress to an entry that is durable once the steps before it have run. */
-    public void reportDone(int generation, long lastIndex, int term) {
-        writer.then(() -> writer.reportDurable(generation, lastIndex, term));
+    public void reportDone(int generation, long lastIndex) {
+        writer.then(() -> writer.reportDurable(generation, lastIndex));
     }
 
     /** Closes a segment and begins the next. */

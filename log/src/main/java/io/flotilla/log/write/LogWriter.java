@@ -176,8 +176,8 @@ public final class LogWriter extends RedoTarget {
     }
 
     /** Reports progress to an entry that is durable already. */
-    void reportDurable(int generation, long lastIndex, int term) {
-        loop.execute(() -> progress.done(generation, lastIndex, term, true));
+    void reportDurable(int generation, long lastIndex) {
+        loop.execute(() -> progress.done(generation, lastIndex, true));
     }
 
     /** Changes to the log's files other than appends. */

@@ -12,7 +12,7 @@ public interface WriteProgress {
      * @param generation as given with the append
      * @param synced false if the bytes are written only, as with write caching
      */
-    void done(int generation, long lastIndex, int term, boolean synced);
+    void done(int generation, long lastIndex, boolean synced);
 
     /** The directory failed; nothing more will be done. */
     void failed(LogFailure failure);

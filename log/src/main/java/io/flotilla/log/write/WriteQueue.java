@@ -54,7 +54,6 @@ final class WriteQueue implements Iterable<WriteQueue.Work> {
                 chunk.bytes().retain(),
                 generation,
                 chunk.lastIndex(),
-                chunk.term(),
                 (int) (chunk.lastIndex() - chunk.firstIndex() + 1),
                 false));
     }

@@ -86,7 +86,7 @@ class TailMemoryTest {
 
     private TailChunk add(Tail tail, ByteBuf frame, int start, int bytes) {
         index++;
-        return tail.add(null, 0, frame.retainedSlice(start, bytes), index, index, 1);
+        return tail.add(null, 0, frame.retainedSlice(start, bytes), index, index);
     }
 
     private long allocated() {

@@ -11,7 +11,7 @@ class TailTest {
         TailCache shared = new TailCache();
         Tail tail = new Tail(shared);
         for (long index = 1; index <= 3; index++) {
-            tail.add(null, index * 100, Unpooled.wrappedBuffer(new byte[100]), index, index, 1);
+            tail.add(null, index * 100, Unpooled.wrappedBuffer(new byte[100]), index, index);
         }
         tail.trim(2, 0, 0);
         assertThat(tail.firstIndex()).isEqualTo(1);
@@ -29,7 +29,7 @@ class TailTest {
         long index = 0;
         while (shared.keepsUncommitted()) {
             index++;
-            tail.add(null, index * 68, Unpooled.wrappedBuffer(batch), index, index, 1);
+            tail.add(null, index * 68, Unpooled.wrappedBuffer(batch), index, index);
         }
         assertThat(index).as("chunks").isLessThan(500_000);
 
