@@ -47,7 +47,7 @@
     <pcollections.version>4.0.2</pcollections.version>
     <re2j.version>1.8</re2j.version>
     <caffeine.version>3.2.4</caffeine.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <aws.version>2.59.7</aws.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -56,9 +56,9 @@
     <picocli.version>4.7.7</picocli.version>
     <avro.version>1.12.2</avro.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <kafka.version>4.4.0</kafka.version>

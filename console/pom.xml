@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Later versions of the plugin need Maven 3.9. -->
-    <jte.version>3.2.1</jte.version>
+    <jte.version>3.2.5</jte.version>
   </properties>
 
   <dependencies>

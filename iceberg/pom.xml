@@ -12,8 +12,8 @@
 
   <properties>
     <iceberg.version>1.12.0</iceberg.version>
-    <!-- The one that this Iceberg is built with. -->
-    <parquet.version>1.17.1</parquet.version>
+    <!-- Iceberg is built with 1.17, whose copy of Jackson has known vulnerabilities. -->
+    <parquet.version>1.18.2</parquet.version>
   </properties>
 
   <dependencies>
@@ -55,11 +55,13 @@
         <exclusion><groupId>javax.annotation</groupId><artifactId>javax.annotation-api</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- Iceberg would bring it in its own version of Parquet. -->
+    <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-avro</artifactId><version>${parquet.version}</version><scope>runtime</scope></dependency>
     <!-- Only for the compiler: Parquet overloads its methods with Hadoop's types. -->
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-client-api</artifactId>
-      <version>3.4.2</version>
+      <version>3.4.3</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
