@@ -27,13 +27,25 @@ public record Release(String classPath) {
     /** Release 0.6.0, with format version 7. */
     public static final String SIXTH_COMMIT = "b3b77097";
 
+    /** The release from which the soak and the upgrade tests start. */
+    public static final String LAST_COMMIT = SIXTH_COMMIT;
+
     /** The code under test. */
     public static final Release PRESENT = new Release(System.getProperty("java.class.path"));
 
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
+    public static Release of(Path distribution) {
+        return new Release(distribution.resolve("lib") + "/*");
+    }
+
     /** Builds a commit of this repository under {@code target/releases}, unless an earlier run has. Needs the git history. */
     public static Release build(String commit) throws IOException {
+        return of(distribution(commit));
+    }
+
+    /** The same, but returns the unpacked distribution. */
+    public static Path distribution(String commit) throws IOException {
         Path home = Path.of("target", "releases", commit).toAbsolutePath();
         Path built = home.resolve(".built");
         if (!Files.exists(built)) {
@@ -55,7 +67,7 @@ public record Release(String classPath) {
                     .orFail();
             Files.createFile(built);
         }
-        return new Release(libraries(home) + "/*");
+        return libraries(home).getParent();
     }
 
     /** Finds {@code MODULE/target/flotilla-VERSION/flotilla-VERSION/lib}. */

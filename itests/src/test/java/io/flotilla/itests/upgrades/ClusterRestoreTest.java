@@ -9,6 +9,7 @@ import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.ShareConsumers;
 import io.flotilla.itests.harness.TestDirectory;
+import io.flotilla.itests.mirroring.Mirrored;
 import io.flotilla.itests.schemas.RegistryAt;
 import io.flotilla.itests.tiering.Backup;
 import io.flotilla.itests.tiering.TieredTopic;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,8 +68,12 @@ final class ClusterRestoreTest {
     }
 
     private void start() throws IOException {
+        start(Release.PRESENT);
+    }
+
+    private void start(Release release) throws IOException {
         start(
-                Release.PRESENT,
+                release,
                 Map.of(
                         "cluster.id",
                         CLUSTER_ID,
@@ -87,7 +93,11 @@ final class ClusterRestoreTest {
     }
 
     private void fill() throws Exception {
-        start();
+        fill(Release.PRESENT);
+    }
+
+    private void fill(Release release) throws Exception {
+        start(release);
         register("jobs-value", "Job");
         cli.out("topic create scratch --partitions 3 --config retention.ms=5000");
         cli.out("quota create --user ann producer_byte_rate=1048576");
@@ -231,6 +241,42 @@ final class ClusterRestoreTest {
         assertThat(cli.failure("cluster restore --yes --again"))
                 .contains(store.relativize(state).toString());
         assertThat(cli.out("consume jobs --from-beginning --until-end").lines()).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    @Tag("full")
+    void theBucketOfTheLastReleaseRestoresWhole() throws Exception {
+        fill(Release.build(Release.LAST_COMMIT));
+        TieredTopic history = new TieredTopic();
+        history.create(cluster);
+        history.write(cluster, 0, 4 * TieredTopic.LOCAL_BYTES);
+        history.awaitMostlyRemote(cluster);
+        cli.out("topic create ledger --partitions 1 --config backup.enable=true");
+        Clients clients = new Clients(cluster.bootstrap());
+        try (var producer = clients.producer(Map.of("transactional.id", "teller"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("ledger", "aborted")).get();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("ledger", "committed")).get();
+            producer.commitTransaction();
+        }
+        // The commit returns before its marker is in the log.
+        Await.untilAsserted(() ->
+                assertThat(Mirrored.read(clients, "ledger", "read_committed")).hasSize(1));
+        Backup.await(cli);
+        String definitions = cli.out("export");
+        loseDisk();
+
+        cli.out("cluster restore --yes");
+        assertThat(cli.out("export")).contains("scratch", "ann").isEqualTo(definitions);
+        assertThat(Clients.values(clients.consumeAll("jobs"))).containsExactly("a", "b", "c");
+        assertThat(Clients.values(Mirrored.read(clients, "ledger", "read_committed")))
+                .containsExactly("committed");
+        history.assertReadByJava(cluster);
+        assertThat(register("jobs-value", "Job")).isOne();
+        assertJobsResume();
     }
 
     @Test

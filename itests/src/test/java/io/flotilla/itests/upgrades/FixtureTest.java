@@ -52,6 +52,9 @@ final class FixtureTest {
             if (hasMerges) {
                 MergeFixture.assertStored(cluster.data(1));
             }
+            if (FormatGate.MIRRORED_SHARE_GROUPS.isOpenAt(formatVersion)) {
+                MirrorFixture.assertQueueStored(cluster.data(1));
+            }
             Map<String, String> properties = formatVersion >= FeatureFixture.SINCE_FORMAT
                     ? FeatureFixture.properties(cluster.data(1))
                     : Fixture.PROPERTIES;

@@ -22,6 +22,7 @@ import io.flotilla.wire.message.ClusterMirrorTopicRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.ReportReturnRequest;
 import io.flotilla.wire.message.ReturnEvent;
+import io.flotilla.wire.message.ShareSnapshotValue;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -280,6 +281,16 @@ final class MirrorFixture {
     static void assertTrialStored(Path data) throws IOException {
         assertThat(StoredLog.metadata(data, ClusterMirrorLinkRecord.builder().build(), ClusterMirrorLinkRecord::read))
                 .anyMatch(link -> link.followed() && link.retiredTopics().contains(OWN));
+    }
+
+    /** The same for a share group's copied start offset, from format version 8 on. */
+    static void assertQueueStored(Path data) throws IOException {
+        assertThat(StoredLog.values(
+                        data,
+                        "__share_group_state",
+                        key -> key.toString(ISO_8859_1).contains(QUEUE),
+                        ShareSnapshotValue::read))
+                .anyMatch(state -> state.copyRound() != 0 && state.startOffset() == VALUES.length);
     }
 
     private static List<ClusterMirrorTopicRecord> topicRecords(Path data) throws IOException {

@@ -54,7 +54,7 @@ final class RollingUpgradeTest {
     /** An earlier release, and its own words when the cluster refuses it and when it refuses a newer directory. */
     enum Earlier {
         FIRST(Release.FIRST_COMMIT, 1, "It is refused by the cluster", "older releases cannot open this directory"),
-        LAST(Release.FIFTH_COMMIT, 6, "The cluster refused its registration", "is too old for log directory");
+        LAST(Release.LAST_COMMIT, 7, "The cluster refused its registration", "is too old for log directory");
 
         final String commit;
         final int format;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** An older metadata leader refuses to change a resource that has a setting it does not know. So a new setting waits for a new format. */
 class SettingGatesTest {
     /** The format version of the release that {@code released-settings.txt} describes. */
-    private static final int RELEASED_FORMAT = 7;
+    private static final int RELEASED_FORMAT = 8;
 
     private static List<String> released;
 
