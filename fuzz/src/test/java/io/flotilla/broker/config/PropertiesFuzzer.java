@@ -30,7 +30,7 @@ public final class PropertiesFuzzer {
 
     private PropertiesFuzzer() {}
 
-    /** Returns a file for each property, one with a link that uses OAuth, and one with several listeners. */
+    /** Returns a file for each property, one with a link that uses OAuth, one for Azure, and one with several listeners. */
     public static List<byte[]> seeds() {
         List<String> files = new ArrayList<>();
         BrokerProperties.all().values().forEach(property -> files.add(MINIMAL + line(property)));
@@ -45,6 +45,11 @@ public final class PropertiesFuzzer {
                 mirror.link.old.sasl.oauthbearer.client.credentials.client.id=a
                 mirror.link.old.sasl.oauthbearer.client.credentials.client.secret=b
                 """);
+        files.add(MINIMAL + """
+                remote.log.storage.system.enable=true
+                remote.storage.url=azure://account/container/prefix
+                remote.storage.azure.endpoint=http://127.0.0.1:10000/account
+                """);
         files.add("""
                 node.id=1
                 log.dirs=/a,\\
@@ -57,6 +62,7 @@ public final class PropertiesFuzzer {
                 inter.broker.secret=0123456789abcdef
                 listener.name.out.sasl.enabled.mechanisms=PLAIN
                 listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b";
+                listener.name.out.proxy.protocol.trusted.proxies=127.0.0.0/8,::1
                 ssl.principal.mapping.rules=RULE:^CN=(.*?),.*$/$1/L,DEFAULT
                 super.users=User:a;User:b
                 """);

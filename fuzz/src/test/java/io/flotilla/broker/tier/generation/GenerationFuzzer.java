@@ -21,6 +21,7 @@ public final class GenerationFuzzer {
         return List.of(
                 bytes(SavedGeneration.NONE),
                 bytes(new SavedGeneration(1, 2, one)),
+                bytes(new SavedGeneration(1, 2, one).abortingUnfinished()),
                 bytes(new SavedGeneration(1, 2, one, true, Set.of(7L))));
     }
 
