@@ -28,12 +28,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 @SuppressWarnings("FutureReturnValueIgnored") // a write fails only with its channel
 final class FileCopier extends ChannelOutboundHandlerAdapter {
-    static final int CHUNK_BYTES = 256 << 10;
+    /** Each chunk changes threads twice. One at a time is enough, because the socket's buffer drains during the next read. */
+    static final int CHUNK_BYTES = 512 << 10;
 
-    /** One chunk is read while the other is sent. */
-    static final int MAX_CHUNKS = 2;
-
-    /** The only chunk while memory is short. It is small enough for thousands of slow consumers. */
+    /** The chunk while memory is short. It is small enough for thousands of slow consumers. */
     static final int SMALL_CHUNK_BYTES = 32 << 10;
 
     /** The most plaintext in a TLS record. Netty encrypts this much at a time by default. */
@@ -48,8 +46,8 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
     /** The bytes in {@link #parts} and in the chunk that is being read. */
     private final AtomicLong backlog = new AtomicLong();
 
-    /** Chunks that are being read or have not left the process. */
-    private int chunks;
+    /** A chunk is being read or has not left the process. */
+    private boolean hasChunk;
 
     private boolean shortOfMemory;
     private boolean reading;
@@ -73,13 +71,9 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
         shortOfMemory = isShort;
     }
 
-    /** Returns the most memory that its chunks take for so many bytes in files. */
+    /** Returns the most memory that its chunk takes for so many bytes in files. */
     int memoryBytes(int bytesInFiles) {
-        return Math.min(bytesInFiles, maxChunks() * chunkBytes());
-    }
-
-    private int maxChunks() {
-        return shortOfMemory ? 1 : MAX_CHUNKS;
+        return Math.min(bytesInFiles, chunkBytes());
     }
 
     private int chunkBytes() {
@@ -110,7 +104,7 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
                 Part part = parts.remove();
                 backlog.addAndGet(-part.bytes().readableBytes());
                 context.write(part.bytes(), part.promise());
-            } else if (chunks < maxChunks()) {
+            } else if (!hasChunk) {
                 startChunk(context);
             } else {
                 break;
@@ -147,7 +141,7 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
             }
         }
         reading = true;
-        chunks++;
+        hasChunk = true;
         int size = bytes;
         try {
             blocking.execute(() -> readChunk(context, slices, size));
@@ -189,7 +183,7 @@ final class FileCopier extends ChannelOutboundHandlerAdapter {
         setWrapBytes(context, Math.max(RECORD_BYTES, chunk.readableBytes()));
         context.write(chunk).addListener(written -> {
             if (written.isSuccess()) {
-                chunks--;
+                hasChunk = false;
                 flush(context);
             } else {
                 context.close();

@@ -28,6 +28,7 @@ final class FrameReader {
 
     private static final int MIN_READ_BYTES = 1 << 10;
     private static final int MAX_READ_BYTES = 64 << 10;
+    static final int LARGE_READ_BYTES = 256 << 10;
 
     /** Enough to tell where a produce goes, and little enough for ten thousand connections to wait with. */
     static final int SMALL_READ_BYTES = 4 << 10;
@@ -43,6 +44,7 @@ final class FrameReader {
 
     private int maxFrameBytes;
     private BooleanSupplier smallReads = () -> false;
+    private BooleanSupplier largeReads = () -> false;
     private int shortReads;
     private int readBytes = MIN_READ_BYTES;
     /** What a frame takes that is about as large as the last one; 0 if that was none for which {@link #readBytes} is too little. */
@@ -65,6 +67,11 @@ final class FrameReader {
     /** While the condition holds, a new buffer has at most {@link #SMALL_READ_BYTES}. */
     void setSmallReads(BooleanSupplier condition) {
         smallReads = condition;
+    }
+
+    /** While the condition holds, full reads let the buffers grow to {@link #LARGE_READ_BYTES}. */
+    void setLargeReads(BooleanSupplier condition) {
+        largeReads = condition;
     }
 
     int maxFrameBytes() {
@@ -124,7 +131,7 @@ final class FrameReader {
     void adapt(int attempted, int actual) {
         shortReads = actual < readBytes / 4 ? shortReads + 1 : 0;
         if (actual == attempted && attempted >= readBytes) {
-            readBytes = Math.min(readBytes * 4, MAX_READ_BYTES);
+            readBytes = Math.min(readBytes * 4, largeReads.getAsBoolean() ? LARGE_READ_BYTES : MAX_READ_BYTES);
         } else if (shortReads == SHRINK_AFTER_READS) {
             shortReads = 0;
             readBytes = Math.max(readBytes / 2, MIN_READ_BYTES);

@@ -124,6 +124,10 @@ sealed class NettyConnection extends ChannelInboundHandlerAdapter implements Con
         return admission.isClient() && reader.heldBytes() == 0 && guard.isShortOfMemory();
     }
 
+    final boolean isWithBroker() {
+        return !admission.isClient() && !guard.awaitsLogin();
+    }
+
     final void installHandlers() {
         writer.install();
         channel.pipeline().addLast(this);

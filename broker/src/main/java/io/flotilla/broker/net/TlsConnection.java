@@ -114,6 +114,8 @@ final class TlsConnection extends NettyConnection {
         // Ciphertext has no frames: this reader stays empty and only adapts the size of the buffers.
         FrameReader ciphertext = new FrameReader(0);
         ciphertext.setSmallReads(this::needsSmallRead);
+        // Clients are too many for large buffers.
+        ciphertext.setLargeReads(() -> established && isWithBroker());
         FrameBuffers.install(channel, ciphertext, gate());
         channel.pipeline().addLast(new Ciphertext());
         if (listener == null) {

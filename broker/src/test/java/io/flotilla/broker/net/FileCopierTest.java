@@ -81,7 +81,7 @@ class FileCopierTest {
         assertThat(written.toByteArray()).as("nothing is read on the loop").isEqualTo(header);
 
         readFiles();
-        assertThat(written.size()).isEqualTo(header.length + FileCopier.MAX_CHUNKS * FileCopier.CHUNK_BYTES);
+        assertThat(written.size()).isEqualTo(header.length + FileCopier.CHUNK_BYTES);
         assertThat(channel.isWritable()).isFalse();
 
         while (!unsent.isEmpty()) {

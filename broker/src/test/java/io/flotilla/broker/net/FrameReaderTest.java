@@ -164,6 +164,17 @@ class FrameReaderTest {
         assertThat(NoLeaks.inUse() - before).isLessThan(1024);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fullReadsGrowTheBuffersUpToTheirLimit(boolean large) {
+        reader.setLargeReads(() -> large);
+        for (int i = 0; i < 10; i++) {
+            reader.adapt(reader.readBytes(), reader.readBytes());
+        }
+
+        assertThat(reader.readBytes()).isEqualTo(large ? FrameReader.LARGE_READ_BYTES : 64 << 10);
+    }
+
     @Test
     void aFrameBetweenSmallOnesTakesOneRead() throws FrameReader.BadFrameException {
         feedAll(framed(content(1500, 1)));
