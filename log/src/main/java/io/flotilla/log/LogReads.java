@@ -42,6 +42,9 @@ final class LogReads {
     private static final long LEAST_READ_AHEAD_BYTES = 128 << 10;
     private static final long MOST_READ_AHEAD_BYTES = 2 << 20;
 
+    /** Linux reads up to two windows beyond a request. This covers a {@code read_ahead_kb} of 1,024; the default is 128. */
+    private static final long KERNEL_READ_AHEAD_BYTES = 2 << 20;
+
     private final PartitionLog log;
     private final LogStore store;
     private final Executor loop;
@@ -273,8 +276,8 @@ final class LogReads {
             long length = Math.min(
                     Math.min(Math.max(read.end() - read.start(), LEAST_READ_AHEAD_BYTES), MOST_READ_AHEAD_BYTES),
                     range.end() - read.end());
-            // The next read will find these bytes in the page cache, and must check them all the same.
-            checked.remove(range.baseOffset(), read.end(), read.end() + length);
+            // Later reads will find these bytes in the page cache, and must check them all the same.
+            checked.remove(range.baseOffset(), read.end(), read.end() + length + KERNEL_READ_AHEAD_BYTES);
             store.reads().execute(kind, () -> {
                 boolean fromDisk = reader.prefetch(range, read.end(), length);
                 loop.execute(() -> place.setCold(fromDisk));

@@ -215,6 +215,23 @@ class SendTest {
     }
 
     @Test
+    void checkedBytesThatTheKernelReadAheadAreCheckedAgain() throws IOException {
+        fixture.log.reconfigure(new LogConfig(10_000_000, 1_000_000, 4096, 0, false, 60_000, 100, 0));
+        for (int i = 0; i < 200; i++) {
+            fixture.log.append(Batches.records(Compression.NONE, VALUE_BYTES, i), 1, 0);
+        }
+        settle();
+        long base = fixture.log.state().active().baseOffset();
+        fixture.disk.flip(segment(base), 150L * sizes.get(0) + 1000, 0x10);
+        disk.cold = true;
+        sent(base, base + 5, MAX_BYTES).release();
+        disk.cold = false;
+
+        assertThat(send(base + 150, base + 155, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
     void aCheckExpiresAlsoWhenTheClockIsSetBack() throws IOException {
         forget();
         sent(3, 8, MAX_BYTES).release();

@@ -98,7 +98,7 @@ final class BulkFetchRatchetTest {
 
     /** TLS copies the records once, and so does the check of records that come from the disk. */
     @ParameterizedTest
-    @CsvSource({"false, false, 9, 28", "true, false, 13, 1052", "false, true, 12, 1036", "true, true, 16, 2060"})
+    @CsvSource({"false, false, 13, 28", "true, false, 15, 1052", "false, true, 16, 1036", "true, true, 18, 2060"})
     void callsOnFilesAndBytesCopied(boolean tls, boolean cold, long maxCalls, long maxKibibytes) throws IOException {
         files.cold = cold;
         long calls = Long.MAX_VALUE;
@@ -117,7 +117,7 @@ final class BulkFetchRatchetTest {
 
     /** With TLS, each chunk wakes the loop and takes a write. */
     @ParameterizedTest
-    @CsvSource({"false, 8", "true, 20"})
+    @CsvSource({"false, 8", "true, 14"})
     void systemCallsOfTheLoop(boolean tls, int maxCalls, @TempDir Path directory) throws Exception {
         assumeTrue(Command.of("strace", "--version").works(), "needs strace");
         files.cold = false;
@@ -155,6 +155,9 @@ final class BulkFetchRatchetTest {
 
     /** Counts the system calls on the files that fetches read. The test says whether their pages are cached, not the time that a call takes. */
     private static final class CountedReads extends WrappedFileSystem {
+        /** One sendfile, and four calls on the thread's count of disk reads. */
+        private static final int CALLS_PER_PREFETCH = 5;
+
         final AtomicLong calls = new AtomicLong();
         final AtomicLong bytes = new AtomicLong();
         volatile boolean cold;
@@ -180,7 +183,7 @@ final class BulkFetchRatchetTest {
 
                 @Override
                 public boolean prefetch(long position, long count) {
-                    calls.incrementAndGet();
+                    calls.addAndGet(CALLS_PER_PREFETCH);
                     return cold;
                 }
 

@@ -335,6 +335,13 @@ public final class JdkFileSystem implements FileSystem {
             if (nowhere == null) {
                 return false;
             }
+            try (DiskReadWatch disk = new DiskReadWatch()) {
+                return loadsSlowly(position, count) || disk.hasRead();
+            }
+        }
+
+        /** Also notices a wait for another thread's read, and works on every system. */
+        private boolean loadsSlowly(long position, long count) throws IOException {
             long began = System.nanoTime();
             long done = 0;
             while (done < count) {
