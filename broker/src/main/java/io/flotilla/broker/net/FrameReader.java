@@ -188,9 +188,12 @@ final class FrameReader {
             if (length < 0 || length > maxFrameBytes) {
                 throw new BadFrameException(refusal(length));
             }
-            if (length >= Short.BYTES
-                    && rest.readableBytes() >= LENGTH_BYTES + Short.BYTES
-                    && !flow.admits(length, rest, rest.readerIndex() + LENGTH_BYTES)) {
+            if (length >= Short.BYTES && rest.readableBytes() < LENGTH_BYTES + Short.BYTES) {
+                // A frame gets its buffer only once it is admitted, which takes its API key.
+                makeRoom(allocator, LENGTH_BYTES + Short.BYTES);
+                return;
+            }
+            if (length >= Short.BYTES && !flow.admits(length, rest, rest.readerIndex() + LENGTH_BYTES)) {
                 return;
             }
             if (rest.readableBytes() - LENGTH_BYTES < length) {

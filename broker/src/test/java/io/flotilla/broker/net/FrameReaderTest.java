@@ -176,6 +176,15 @@ class FrameReaderTest {
     }
 
     @Test
+    void aLengthThatArrivesAloneGetsNoBufferBeforeTheFrameIsAdmitted() throws FrameReader.BadFrameException {
+        feedAll(framed(content(100_000, 1)));
+        reader.setSmallReads(() -> true);
+        feed(framed(content(100_000, 2)), FrameReader.LENGTH_BYTES);
+
+        assertThat(reader.heldBytes()).isEqualTo(FrameReader.SMALL_READ_BYTES);
+    }
+
+    @Test
     void aFrameBetweenSmallOnesTakesOneRead() throws FrameReader.BadFrameException {
         feedAll(framed(content(1500, 1)));
         for (int round = 0; round < 10; round++) {
