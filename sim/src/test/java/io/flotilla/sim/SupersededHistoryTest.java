@@ -163,6 +163,21 @@ class SupersededHistoryTest {
         assertThat(times()).isEmpty();
     }
 
+    @Test
+    void anUnlistedCopyKeepsEvenTheObjectsThatItsRebuiltListSkips() {
+        List<MemoryFileSystem> snapshot = begin(COPIED);
+        write("lost");
+        loseLists(true);
+        String first = store.objects().ceilingKey(origin.copyPrefix());
+        byte[] bytes = store.objects().get(first);
+        bytes[bytes.length - 1] ^= 1;
+        restore(snapshot);
+        write("new");
+
+        assertThat(saved(Superseded.LAST)).containsExactly("lost");
+        assertThat(store.objects()).containsKey(first);
+    }
+
     private void loseLists(boolean isCorrupt) {
         brokers().forEach(SimBroker::kill);
         for (String folder : List.of(Generations.folder(origin), Backups.manifestFolder(origin))) {

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
  * What the store has of a partition when a term begins. Where a list is lost, the objects count. Methods that take the store block.
  *
  * @param newestObjects the tiered objects from the end of the saved manifest on that no superseded history keeps yet, with their sizes
+ * @param unlistedKeys the objects of a copy without a list, unless a superseded history keeps them
  * @param kept what earlier leaders have superseded, oldest first
  */
 record StoredHistory(
@@ -49,6 +50,7 @@ record StoredHistory(
         SavedPartition tiered,
         SavedGeneration copy,
         Map<ObjectName, Long> newestObjects,
+        List<String> unlistedKeys,
         List<RestorePoint> kept) {
 
     /** @param ownEndOffset of the leader's manifest */
@@ -57,13 +59,15 @@ record StoredHistory(
                 .orElse(SavedPartition.EMPTY);
         Generations generations = new Generations(store, origin);
         Optional<SavedGeneration> listed = unlessCorrupt(store, objects -> generations.newest());
+        List<String> unlisted = listed.isPresent() ? List.of() : generations.objectKeys();
 
         List<RestorePoint> kept = new ArrayList<>();
-        if (listed.filter(SavedGeneration::exists).isPresent()) {
+        if (listed.filter(SavedGeneration::exists).isPresent() || !unlisted.isEmpty()) {
             unlessCorrupt(store, objects -> generations.superseded())
                     .ifPresent(old -> kept.add(new RestorePoint(SavedPartition.EMPTY, old, List.of())));
         }
         Set<String> keptKeys = new HashSet<>();
+        kept.forEach(old -> old.objects().forEach(object -> keptKeys.add(old.key(object))));
         for (long timeMs : SupersededHistory.times(store, origin)) {
             unlessCorrupt(store, objects -> Optional.of(SupersededHistory.read(objects, origin, timeMs)))
                     .ifPresent(history -> {
@@ -72,7 +76,10 @@ record StoredHistory(
                     });
         }
 
-        SavedGeneration copy = listed.isPresent() ? listed.get() : UnlistedCopy.rebuild(store, origin, keptKeys);
+        unlisted = unlisted.stream().filter(key -> !keptKeys.contains(key)).toList();
+        SavedGeneration copy = unlisted.isEmpty()
+                ? listed.orElse(SavedGeneration.NONE)
+                : UnlistedCopy.rebuild(store, origin, keptKeys);
 
         long from = Math.min(
                 ownEndOffset,
@@ -84,7 +91,7 @@ record StoredHistory(
                     .filter(name -> !keptKeys.contains(object.key()))
                     .ifPresent(name -> newest.put(name, object.size()));
         }
-        return new StoredHistory(origin, tiered, copy, newest, kept);
+        return new StoredHistory(origin, tiered, copy, newest, unlisted, kept);
     }
 
     private static <T> Optional<T> unlessCorrupt(ObjectStore store, StoreCalls.Call<Optional<T>> read)
@@ -167,7 +174,7 @@ record StoredHistory(
         RestorePoint point = copy.exists() && copy.generation().endOffset() >= longer.endOffset()
                 ? new RestorePoint(SavedPartition.EMPTY, copy, List.of())
                 : new RestorePoint(longer, SavedGeneration.NONE, List.of());
-        Set<String> others = new LinkedHashSet<>();
+        Set<String> others = new LinkedHashSet<>(unlistedKeys);
         tiered.manifest().from(tiered.logStartOffset()).forEach(object -> others.add(object.key()));
         newestObjects.keySet().forEach(name -> others.add(origin.prefix() + name));
         others.addAll(unsavedMerges(store));
