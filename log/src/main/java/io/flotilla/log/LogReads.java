@@ -266,18 +266,20 @@ final class LogReads {
         if (read.crcChecked()) {
             checked.add(range.baseOffset(), read.start(), read.end(), read.onlyRecords());
         }
+        boolean cold = read.fromDisk() || expectedCold;
+        long length = Math.min(
+                Math.min(Math.max(read.end() - read.start(), LEAST_READ_AHEAD_BYTES), MOST_READ_AHEAD_BYTES),
+                range.end() - read.end());
+        if (cold && length > 0) {
+            // Later reads will find these bytes in the page cache, and must check them all the same.
+            checked.remove(range.baseOffset(), read.end(), read.end() + length + KERNEL_READ_AHEAD_BYTES);
+        }
         if (wanted.withRaftEntries() || read.end() >= range.end() || batches.lastIndex() < batches.firstIndex()) {
             return;
         }
         long next = log.offsetAfter(batches.lastIndex());
-        boolean cold = read.fromDisk() || expectedCold;
         SequentialReads.Place place = sequential.add(next, range.baseOffset(), read.end(), cold);
         if (cold && place != null) {
-            long length = Math.min(
-                    Math.min(Math.max(read.end() - read.start(), LEAST_READ_AHEAD_BYTES), MOST_READ_AHEAD_BYTES),
-                    range.end() - read.end());
-            // Later reads will find these bytes in the page cache, and must check them all the same.
-            checked.remove(range.baseOffset(), read.end(), read.end() + length + KERNEL_READ_AHEAD_BYTES);
             store.reads().execute(kind, () -> {
                 boolean fromDisk = reader.prefetch(range, read.end(), length);
                 loop.execute(() -> place.setCold(fromDisk));

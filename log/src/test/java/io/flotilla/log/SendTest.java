@@ -232,6 +232,28 @@ class SendTest {
     }
 
     @Test
+    void aCorruptBatchThatEndedOneReadIsNotSentByTheNext() throws IOException {
+        fixture.disk.flip(segment(0), 3L * sizes.get(0) + 1000, 0x10);
+        fixture.fetch(0, 8, MAX_BYTES).bytes().release();
+
+        assertThat(send(3, 8, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
+    void walkingUncheckedHeadersDoesNotHideThatBytesComeFromTheDisk() throws IOException {
+        forget();
+        long base = fixture.log.state().active().baseOffset();
+        sent(base + 4, base + 9, MAX_BYTES).release();
+        fixture.disk.flip(segment(base), 4L * sizes.get(0) + 1000, 0x10);
+        disk.cold = true;
+        disk.warmsOnRead = true;
+
+        assertThat(send(base + 4, base + 9, MAX_BYTES)).isInstanceOf(ReadResult.Damaged.class);
+        closeAll();
+    }
+
+    @Test
     void aCheckExpiresAlsoWhenTheClockIsSetBack() throws IOException {
         forget();
         sent(3, 8, MAX_BYTES).release();

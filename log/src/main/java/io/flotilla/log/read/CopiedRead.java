@@ -58,6 +58,8 @@ final class CopiedRead {
                 if (problem != null && selection.bytes() == 0) {
                     return FileRead.damaged(range, position, problem);
                 }
+                // As after a read from the disk, no earlier check may vouch for the bytes that follow.
+                fromDisk |= problem != null;
             }
             selection.defragment(allocator, pieceBytes);
             whole = true;

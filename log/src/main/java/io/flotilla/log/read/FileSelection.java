@@ -42,6 +42,7 @@ final class FileSelection {
     private long[] ranges = new long[2];
 
     private int count;
+    private boolean evicted;
 
     /** @param start the position of the batch that holds what is wanted, at which {@code places} stands */
     FileSelection(
@@ -82,10 +83,16 @@ final class FileSelection {
                 break;
             }
         }
-        if (!isWorthSending(headers) || (end > cachedEnd && file.prefetch(cachedEnd, end - cachedEnd))) {
+        if (!isWorthSending(headers)) {
             return null;
         }
-        return result(false, false);
+        evicted = end > cachedEnd && file.prefetch(cachedEnd, end - cachedEnd);
+        return evicted ? null : result(false, false);
+    }
+
+    /** Whether {@link #takeChecked} gave up because it had to read the disk. */
+    boolean wasEvicted() {
+        return evicted;
     }
 
     /**

@@ -142,9 +142,8 @@ public final class LogReader {
                 : range.start();
         // An earlier check holds only for pages that stayed cached. Ask first: reading the headers would bring the
         // others back.
-        long cachedEnd = Math.min(
-                Math.min(request.known().checked().endFrom(start), range.end()),
-                start + Math.max(0, request.maxBytes()));
+        boolean maySend = request.fromFile() && range.end() - start >= LEAST_SENT_BYTES;
+        long cachedEnd = maySend ? Math.min(range.end(), start + Math.max(0, request.maxBytes())) : start;
         boolean fromDisk = cachedEnd > start && file.prefetch(start, cachedEnd - start);
         BatchHeaders headers = new BatchHeaders(file, start, range.end());
         if (!find(headers, request, start == 0 ? range.baseOffset() : UNKNOWN_OFFSET)) {
@@ -156,13 +155,13 @@ public final class LogReader {
         long index = batch.isRaftEntry() ? request.fromIndex() : request.fromIndex() - (request.offset() - offset);
         Places first = new Places(index, offset, request.terms());
         long length = Math.min(request.expectedBytes(batch), range.end() - position);
-        if (request.fromFile() && length >= LEAST_SENT_BYTES) {
+        if (maySend && length >= LEAST_SENT_BYTES) {
             FileSelection selection = new FileSelection(file, range, request, lookup, position, first);
             FileRead sent;
             if (!fromDisk && request.known().checked().endFrom(position) - position >= LEAST_SENT_BYTES) {
                 sent = selection.takeChecked(headers, cachedEnd);
+                fromDisk = selection.wasEvicted();
             } else {
-                fromDisk = fromDisk || file.prefetch(position, length);
                 sent = selection.checkAndTake(allocator, position + length, fromDisk);
             }
             if (sent != null) {

@@ -31,7 +31,7 @@ public final class StorageProperties {
             .doc(
                     "How long stored records that this broker has written or checked are sent to consumers straight from the file"
                             + " (sendfile), without being checked again, in milliseconds. A read that waits for the disk checks them anyway. Other changes within this time are"
-                            + " not noticed by the broker, but by consumers that check. 0: every read checks what it reads, and"
+                            + " not noticed by the broker, but by consumers that check, except in a batch's offset, length or epoch. 0: every read checks what it reads, and"
                             + " copies it for that.");
 
     public static final Property<Long> REDO_BYTES = RECORD_CARE
