@@ -242,7 +242,8 @@ class SendTest {
 
     @Test
     void walkingUncheckedHeadersDoesNotHideThatBytesComeFromTheDisk() throws IOException {
-        forget();
+        fixture.close();
+        open();
         long base = fixture.log.state().active().baseOffset();
         sent(base + 4, base + 9, MAX_BYTES).release();
         fixture.disk.flip(segment(base), 4L * sizes.get(0) + 1000, 0x10);
