@@ -3,6 +3,7 @@ package io.flotilla.itests.soak.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +44,11 @@ public final class ValidatedLoad implements Load {
         if (steps++ % STEPS_PER_VERSION == 0) {
             String registered = admin.retry(
                     "schema register " + TOPIC + "-value - --type json --json", SCHEMA.formatted(++versions));
-            schemaId = new ObjectMapper().readTree(registered).get("id").asInt();
-            assertThat(schemaId).as(registered).isEqualTo(versions);
+            JsonNode schema = new ObjectMapper().readTree(registered);
+            assertThat(schema.get("version").asInt()).as(registered).isEqualTo(versions);
+            // Ids skip ahead after a restart.
+            assertThat(schema.get("id").asInt()).as(registered).isGreaterThan(schemaId);
+            schemaId = schema.get("id").asInt();
             assertRefused(UNKNOWN_ID, "{\"number\": 1}");
             assertRefused(schemaId, "{\"number\": \"one\"}");
         }
