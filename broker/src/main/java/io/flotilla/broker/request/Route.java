@@ -8,6 +8,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,6 +97,10 @@ public final class Route {
         Throwable failure = Futures.cause(thrown);
         if (failure instanceof ApiException expected) {
             return handler.error(context, request, expected.error(), expected.getMessage());
+        }
+        if (failure instanceof RejectedExecutionException) {
+            // A stopping broker ends its thread pools before it closes its connections.
+            return handler.error(context, request, ErrorCode.REQUEST_TIMED_OUT, "The broker is stopping; try again");
         }
         logThrottle.log(
                 LOG.atError().setCause(failure), api.title() + " from {} failed unexpectedly", context.clientAddress());

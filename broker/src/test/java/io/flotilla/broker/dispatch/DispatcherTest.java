@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,6 +84,14 @@ class DispatcherTest extends DispatcherFixture {
         client.request(heartbeat("g"), VERSION, 1);
         loop.run();
         assertThat(heartbeatResponse(1)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+    }
+
+    @Test
+    void aRequestThatAStoppedThreadPoolRejectsGetsARetriableError() {
+        client.request(heartbeat("g"), VERSION, 1);
+        heartbeats.fail(0, new CompletionException(new RejectedExecutionException("terminated")));
+        loop.run();
+        assertThat(heartbeatResponse(1)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
     }
 
     @Test
