@@ -21,7 +21,10 @@ interface RestoreHandler<Q extends ApiMessage, R extends ApiMessage> extends Han
         if (!image.features().allows(FormatGate.STATE_BACKUPS)) {
             throw new ApiException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "This restore needs flotilla.version 5; finish the upgrade of all brokers first");
+                    "This restore needs flotilla.version " + FormatGate.STATE_BACKUPS.since()
+                            + ", and the cluster is at "
+                            + image.features().formatVersion()
+                            + ". Start and upgrade every broker. Restart those that have feature.auto.upgrade.enable=false without it");
         }
     }
 }
