@@ -2,7 +2,6 @@ package io.flotilla.log;
 
 import io.flotilla.log.model.Deadlines;
 import io.flotilla.log.read.FileRanges;
-import io.flotilla.log.read.KnownRanges;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -15,10 +14,10 @@ import java.util.function.LongSupplier;
 final class CheckedRanges {
     private final LongSupplier lastingMs;
     private final Runnable needsTick;
-    private final Map<Long, KnownRanges> bySegment = new HashMap<>();
+    private final Map<Long, FileRanges> bySegment = new HashMap<>();
     private long expiredMs;
     private long lastSegment = -1;
-    private KnownRanges last;
+    private FileRanges last;
 
     /** @param lastingMs how long to know it, in milliseconds; 0: not at all */
     CheckedRanges(LongSupplier lastingMs, Runnable needsTick) {
@@ -26,37 +25,29 @@ final class CheckedRanges {
         this.lastingMs = lastingMs;
     }
 
-    /**
-     * The positions from one to before another were written or found good just now.
-     *
-     * @param onlyRecords whether every batch there has records
-     */
-    void add(long segment, long from, long to, boolean onlyRecords) {
+    /** The positions from one to before another were written or found good just now. */
+    void add(long segment, long from, long to) {
         if (to <= from || lastingMs.getAsLong() == 0) {
             return;
         }
         if (segment != lastSegment) {
             needsTick.run();
-            last = bySegment.computeIfAbsent(segment, base -> new KnownRanges(new FileRanges(), new FileRanges()));
+            last = bySegment.computeIfAbsent(segment, base -> new FileRanges());
             lastSegment = segment;
         }
-        last.checked().add(from, to);
-        if (onlyRecords) {
-            last.onlyRecords().add(from, to);
-        }
+        last.add(from, to);
     }
 
     /** The positions from one to before another need a new check. */
     void remove(long segment, long from, long to) {
-        bySegment.computeIfPresent(
-                segment, (base, known) -> new KnownRanges(known.checked().without(from, to), known.onlyRecords()));
+        bySegment.computeIfPresent(segment, (base, ranges) -> ranges.without(from, to));
         lastSegment = -1;
     }
 
     /** What is known of a segment, for another thread. */
-    KnownRanges of(long segment) {
-        KnownRanges known = bySegment.getOrDefault(segment, KnownRanges.NONE);
-        return new KnownRanges(known.checked().copy(), known.onlyRecords().copy());
+    FileRanges of(long segment) {
+        FileRanges ranges = bySegment.get(segment);
+        return ranges == null ? FileRanges.NONE : ranges.copy();
     }
 
     /** Nothing is known any more. */

@@ -4,7 +4,6 @@ import io.flotilla.log.model.Configuration;
 import io.flotilla.log.read.TailChunk;
 import io.flotilla.log.segment.LogState;
 import io.flotilla.log.segment.RollRule;
-import io.flotilla.log.segment.Selection;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
@@ -65,7 +64,6 @@ final class LogAppends {
                     log.writer().requireSync(state.lastIndex());
                 }
                 run.end = cursor.position() + batch.sizeInBytes();
-                run.onlyRecords &= Selection.hasRecords(batch);
             }
             if (cursor.position() != batches.writerIndex()) {
                 throw new IllegalStateException("No whole batch at index " + (state.lastIndex() + 1));
@@ -101,7 +99,6 @@ final class LogAppends {
         private final long firstIndex = state.lastIndex() + 1;
         private final long position = state.active().size();
         private int end;
-        private boolean onlyRecords = true;
 
         Run(int start) {
             this.start = start;
@@ -118,8 +115,7 @@ final class LogAppends {
                                 firstIndex,
                                 state.active(),
                                 position,
-                                state.active().size(),
-                                onlyRecords);
+                                state.active().size());
             }
         }
     }

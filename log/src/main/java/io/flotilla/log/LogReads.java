@@ -7,9 +7,9 @@ import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.read.BatchSelection;
+import io.flotilla.log.read.FileRanges;
 import io.flotilla.log.read.FileRead;
 import io.flotilla.log.read.IndexLookup;
-import io.flotilla.log.read.KnownRanges;
 import io.flotilla.log.read.LogReader;
 import io.flotilla.log.read.ReadKind;
 import io.flotilla.log.read.RecentAppends;
@@ -75,10 +75,10 @@ final class LogReads {
     }
 
     /** A part of a segment is about to be written, and is good. */
-    void appended(long firstIndex, Segment segment, long from, long to, boolean onlyRecords) {
+    void appended(long firstIndex, Segment segment, long from, long to) {
         recent.add(firstIndex);
         keepUp();
-        checked.add(segment.baseOffset(), from, to, onlyRecords);
+        checked.add(segment.baseOffset(), from, to);
     }
 
     /** To be called every few seconds. */
@@ -167,8 +167,7 @@ final class LogReads {
                 wanted.content(),
                 state.termStarts().from(wanted.fromIndex()),
                 wanted.fromFile() && store.recheckMs().getAsLong() > 0,
-                wanted.fromFile() ? checked.of(segment.baseOffset()) : KnownRanges.NONE,
-                wanted.fromFile() ? endEntry(segment, range, wanted, last) : -1);
+                wanted.fromFile() ? checked.of(segment.baseOffset()) : FileRanges.NONE);
         ReadKind kind = kindOf(wanted, place);
         int ofGeneration = log.generation();
         long ofSwaps = log.compaction().swaps();
@@ -229,14 +228,6 @@ final class LogReads {
         return segment.positionBefore(offset);
     }
 
-    /** Only the loop may search the index on the heap, so it does that for the reader. */
-    private long endEntry(Segment segment, FileRange range, Wanted wanted, long last) {
-        if (segment.index() == null || range.start() == FileRange.UNKNOWN) {
-            return -1;
-        }
-        return segment.index().floor(log.offsetAfter(last), Math.min(range.start() + wanted.maxBytes(), range.end()));
-    }
-
     /** Whether what was read in the background may be delivered. */
     private boolean isStill(Wanted wanted, int ofGeneration) {
         return !log.isClosed() && wanted.fromIndex() >= log.firstIndex() && ofGeneration == log.generation();
@@ -264,7 +255,7 @@ final class LogReads {
             return;
         }
         if (read.crcChecked()) {
-            checked.add(range.baseOffset(), read.start(), read.end(), read.onlyRecords());
+            checked.add(range.baseOffset(), read.start(), read.end());
         }
         boolean cold = read.fromDisk() || expectedCold;
         long length = Math.min(

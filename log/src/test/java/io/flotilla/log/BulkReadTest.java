@@ -26,10 +26,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Large reads for consumers, which skip headers or check in pieces, return what a read that copies and checks every batch returns. */
+/** Large reads for consumers, which walk headers or check in pieces, return what a read that copies and checks every batch returns. */
 class BulkReadTest extends CompactedLog {
     private static final long RECHECK_MS = Long.MAX_VALUE / 2;
     private static final int MAX_BYTES = 300_000;
@@ -37,8 +38,8 @@ class BulkReadTest extends CompactedLog {
 
     private final CountingFiles disk = new CountingFiles(fixture.disk);
 
-    /** Reads that sent records of which they had read less than half. */
-    private int skippingReads;
+    /** Reads that left their records in the file. */
+    private int sentReads;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Read(byte[] bytes, long firstIndex, long lastIndex, boolean full, boolean inFile) {}
@@ -77,7 +78,7 @@ class BulkReadTest extends CompactedLog {
             }
             readAtRandom(random);
         }
-        assertThat(skippingReads).isPositive();
+        assertThat(sentReads).isPositive();
     }
 
     /** Long runs of small batches, and between them everything that a consumer must not get. */
@@ -123,9 +124,8 @@ class BulkReadTest extends CompactedLog {
 
     /** Either read may end earlier: a copy counts the batches that it steps around, and the other stops where its check ends. */
     private Read assertEqualsACopy(long offset, long limit, int maxBytes) {
-        disk.bytesRead = 0;
         Read sent = read(offset, limit, maxBytes);
-        skippingReads += sent.inFile() && disk.bytesRead < sent.bytes().length / 2 ? 1 : 0;
+        sentReads += sent.inFile() ? 1 : 0;
         Read copy = copy(offset, limit, maxBytes);
         Read whole = copy(offset, limit, 4 * maxBytes + MAX_BYTES);
 
@@ -153,12 +153,12 @@ class BulkReadTest extends CompactedLog {
             assertThat(assertEqualsACopy(7, 600, batches * size).bytes()).hasSize(batches * size);
             assertThat(assertEqualsACopy(7, 600, batches * size - 1).bytes()).hasSize((batches - 1) * size);
         }
-        assertThat(skippingReads).isEqualTo(36);
+        assertThat(sentReads).isEqualTo(36);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aReadSkipsHeadersOnBothSidesOfWhatItStepsAround(boolean raftEntry) throws IOException {
+    void aReadSendsBothSidesOfWhatItStepsAround(boolean raftEntry) throws IOException {
         int size = appendSmall(120);
         if (raftEntry) {
             fixture.log.append(Batches.leaderChange(1, ++term), term, fixture.now);
@@ -170,7 +170,7 @@ class BulkReadTest extends CompactedLog {
 
         assertThat(assertEqualsACopy(0, fixture.log.logEndOffset(), MAX_BYTES).bytes())
                 .hasSize(240 * size);
-        assertThat(skippingReads).isOne();
+        assertThat(sentReads).isOne();
 
         // Now only a check can tell what the file holds.
         fixture.closeAndReopen();
@@ -179,16 +179,17 @@ class BulkReadTest extends CompactedLog {
         }
     }
 
-    @Test
-    void afterARestartTheSecondReadSkipsHeaders() throws IOException {
-        appendSmall(600);
+    /** In the offset, the length and the term, which no CRC covers. A consumer would skip the records after a raised offset. */
+    @ParameterizedTest
+    @CsvSource({"1000, 5", "1000, 11", "1000, 15", "10000, 5", "10000, 11", "10000, 15"})
+    void aCorruptHeaderInThePageCacheIsNeverSent(int valueBytes, int flippedByte) throws IOException {
+        int size = append(200, valueBytes);
         commit();
-        fixture.closeAndReopen();
+        fixture.disk.flip(SegmentFiles.log(fixture.path(), 0), 50L * size + flippedByte, 0x01);
 
-        assertEqualsACopy(0, 600, MAX_BYTES);
-        assertThat(skippingReads).isZero();
-        assertEqualsACopy(0, 600, MAX_BYTES);
-        assertThat(skippingReads).isOne();
+        assertThat(read(0, 200, 150 * size).bytes()).hasSize(50 * size);
+        assertThat(fixture.await(fixture.log.fetchToSend(50, 200, MAX_BYTES, true)))
+                .isInstanceOf(ReadResult.Damaged.class);
     }
 
     /** In the offset, the length, the term, the CRC, the count and the records. Each is far from both ends of the read. */
@@ -237,7 +238,6 @@ class BulkReadTest extends CompactedLog {
         }
 
         assertThat(assertEqualsACopy(10, 200, MAX_BYTES).bytes()).hasSize(190 * size);
-        assertThat(skippingReads).isZero();
     }
 
     private void lowerEntries(Path index, int field) throws IOException {
@@ -251,11 +251,15 @@ class BulkReadTest extends CompactedLog {
         }
     }
 
-    /** Appends batches of one record, and returns the size of each. */
     private int appendSmall(int batches) {
+        return append(batches, VALUE_BYTES);
+    }
+
+    /** Appends batches of one record, and returns the size of each. */
+    private int append(int batches, int valueBytes) {
         int size = 0;
         for (int i = 0; i < batches; i++) {
-            ByteBuf batch = Batches.records(Compression.NONE, VALUE_BYTES, fixture.now);
+            ByteBuf batch = Batches.records(Compression.NONE, valueBytes, fixture.now);
             size = batch.readableBytes();
             fixture.log.append(batch, term, fixture.now);
         }
@@ -285,15 +289,12 @@ class BulkReadTest extends CompactedLog {
         ReadResult result = fixture.await(fixture.log.fetchToSend(offset, limit, maxBytes, true));
         assertThat(result).isInstanceOf(ReadResult.Batches.class);
         ReadResult.Batches batches = (ReadResult.Batches) result;
-        long bytesRead = disk.bytesRead;
         Read read = new Read(
                 ByteBufUtil.getBytes(batches.bytes()),
                 batches.firstIndex(),
                 batches.lastIndex(),
                 batches.full(),
                 FileBytes.areIn(batches.bytes()));
-        // Sending is no part of the read.
-        disk.bytesRead = bytesRead;
         batches.bytes().release();
         return read;
     }

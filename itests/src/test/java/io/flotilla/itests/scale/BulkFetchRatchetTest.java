@@ -96,9 +96,9 @@ final class BulkFetchRatchetTest {
         encrypted.close();
     }
 
-    /** TLS copies the records once, and so does the check of records that come from the disk. */
+    /** The check copies the records once, and so does TLS. */
     @ParameterizedTest
-    @CsvSource({"false, false, 13, 28", "true, false, 15, 1052", "false, true, 16, 1036", "true, true, 18, 2060"})
+    @CsvSource({"false, false, 16, 1036", "true, false, 18, 2060", "false, true, 16, 1036", "true, true, 18, 2060"})
     void callsOnFilesAndBytesCopied(boolean tls, boolean cold, long maxCalls, long maxKibibytes) throws IOException {
         files.cold = cold;
         long calls = Long.MAX_VALUE;

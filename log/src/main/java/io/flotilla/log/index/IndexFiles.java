@@ -207,15 +207,14 @@ public final class IndexFiles {
      * Looks an offset up in an {@code .index} file without loading it.
      *
      * @return last offset (high 32 bits, relative to the base) and position (low 32 bits) of the nearest entry that ends
-     *     before the offset and begins before the position, or -1 if there is none. A damaged file can give any answer: check what stands at the position
+     *     before the offset, or -1 if there is none. A damaged file can give any answer: check what stands at the position
      */
-    public static long floor(FileHandle offsetFile, long baseOffset, long offset, long position) throws IOException {
+    public static long floor(FileHandle offsetFile, long baseOffset, long offset) throws IOException {
         ByteBuffer found = last(
                 offsetFile,
                 OFFSET_ENTRY,
                 offsetFile.size(),
-                entry -> baseOffset + Integer.toUnsignedLong(entry.getInt(0)) < offset
-                        && entry.getInt(Integer.BYTES) < position);
+                entry -> baseOffset + Integer.toUnsignedLong(entry.getInt(0)) < offset);
         return found == null ? -1 : found.getLong();
     }
 

@@ -111,14 +111,6 @@ public final class SegmentIndex {
         return spilledOffsets.bytes() > 0 && offset > baseOffset ? IN_FILES : 0;
     }
 
-    /** Like {@link IndexFiles#floor}, among the entries on the heap. */
-    public long floor(long offset, long position) {
-        int at = Arrays.binarySearch(
-                positions, 0, countBelow(offsets, size, offset), (int) Math.min(position, Integer.MAX_VALUE));
-        int slot = (at >= 0 ? at : -at - 1) - 1;
-        return slot < 0 ? -1 : (long) offsets[slot] << Integer.SIZE | positions[slot];
-    }
-
     /**
      * A position before the first record below an offset that reaches a timestamp. If none does, it is before the first one with the
      * largest timestamp. May be {@link #IN_FILES}.

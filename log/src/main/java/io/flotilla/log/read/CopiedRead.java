@@ -2,7 +2,6 @@ package io.flotilla.log.read;
 
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.segment.FileRange;
-import io.flotilla.log.segment.Selection;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -18,7 +17,6 @@ final class CopiedRead {
     private final FileRange range;
     private final LogReader.Request request;
     private final ByteBufAllocator allocator;
-    private final Selection progress;
     private final BatchSelection selection;
     private long position;
     private long index;
@@ -35,8 +33,7 @@ final class CopiedRead {
         this.range = range;
         this.request = request;
         this.allocator = allocator;
-        this.progress = request.selection();
-        this.selection = new BatchSelection(progress);
+        this.selection = new BatchSelection(request.selection());
     }
 
     /**
@@ -70,8 +67,7 @@ final class CopiedRead {
         }
         // Without more to select, what is left of the piece is the beginning of a batch that is over the limit.
         boolean cut = position < range.end() ? !selection.isComplete() : range.closed();
-        boolean onlyRecords = progress.recordBytes() == position - start;
-        return new FileRead(selection.toResult(cut), start, position, fromDisk, true, onlyRecords);
+        return new FileRead(selection.toResult(cut), start, position, fromDisk, true);
     }
 
     /** Takes what is wanted of one more piece; says what is wrong with what stands at the position, or null. */

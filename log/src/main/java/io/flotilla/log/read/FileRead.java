@@ -13,10 +13,8 @@ import io.flotilla.log.segment.FileRange;
  * @param end position after the last one; what stands between is as it was written
  * @param fromDisk the disk had to be waited for, as far as can be told
  * @param crcChecked whether this read checked the CRCs, instead of relying on an earlier check
- * @param onlyRecords whether every batch between the two positions has records
  */
-public record FileRead(
-        ReadResult result, long start, long end, boolean fromDisk, boolean crcChecked, boolean onlyRecords) {
+public record FileRead(ReadResult result, long start, long end, boolean fromDisk, boolean crcChecked) {
     /** Whether the result's bytes are in the file and keep it open. */
     boolean holdsFile() {
         return result instanceof ReadResult.Batches batches && FileBytes.areIn(batches.bytes());
@@ -28,6 +26,6 @@ public record FileRead(
 
     /** Nothing was read. */
     static FileRead without(ReadResult result) {
-        return new FileRead(result, 0, 0, false, false, false);
+        return new FileRead(result, 0, 0, false, false);
     }
 }

@@ -21,23 +21,14 @@ final class FileSelection {
     /** A check reads the file in pieces that stay in the processor's cache. */
     private static final int CHECK_BUFFER_BYTES = 128 << 10;
 
-    /** A search in the index costs about as much as this many reads of headers. */
-    private static final int READS_PER_SEARCH = 16;
-
-    /** Smaller batches share a read of their headers. */
-    private static final int MIN_BYTES_PER_READ = 4 << 10;
-
     private final FileHandle file;
     private final FileRange range;
     private final Selection selection;
     private final LogReader.Request request;
-    private final IndexLookup lookup;
     private final Places places;
     private final long start;
     /** The position after the last batch passed. */
     private long end;
-    /** The index has no entry that helps before this position. */
-    private long searchedEnd;
     /** Position and length of each. */
     private long[] ranges = new long[2];
 
@@ -45,44 +36,30 @@ final class FileSelection {
     private boolean evicted;
 
     /** @param start the position of the batch that holds what is wanted, at which {@code places} stands */
-    FileSelection(
-            FileHandle file,
-            FileRange range,
-            LogReader.Request request,
-            IndexLookup lookup,
-            long start,
-            Places places) {
+    FileSelection(FileHandle file, FileRange range, LogReader.Request request, long start, Places places) {
         this.file = file;
         this.range = range;
         this.request = request;
         this.selection = request.selection();
-        this.lookup = lookup;
         this.places = places;
         this.start = start;
         this.end = start;
     }
 
     /**
-     * Takes batches that need no check, and reads as few of their headers as it can.
+     * Takes batches whose CRCs need no check. It checks every header, because a consumer cannot detect a corrupt offset.
      *
-     * @param first stands at the first batch
+     * @param headers stands at the first batch
      * @param cachedEnd how far the file is known to be in the page cache
      * @return null also if the batches were not all cached
      */
-    FileRead takeChecked(BatchHeaders first, long cachedEnd) throws IOException {
-        long checkedEnd = Math.min(request.known().checked().endFrom(start), range.end());
-        BatchHeaders headers = first;
-        while (true) {
+    FileRead takeChecked(BatchHeaders headers, long cachedEnd) throws IOException {
+        long checkedEnd = Math.min(request.checked().endFrom(start), range.end());
+        do {
             if (places.problemOf(headers.batch()) != null) {
                 return null;
             }
-            BatchHeaders later = skipAhead(headers.batch(), checkedEnd);
-            if (later != null) {
-                headers = later;
-            } else if (end + headers.batch().sizeInBytes() > checkedEnd || !take(headers.batch()) || !headers.next()) {
-                break;
-            }
-        }
+        } while (end + headers.batch().sizeInBytes() <= checkedEnd && take(headers.batch()) && headers.next());
         if (!isWorthSending(headers)) {
             return null;
         }
@@ -139,35 +116,6 @@ final class FileSelection {
         return true;
     }
 
-    /**
-     * Takes the batches before the last wanted one that the index names, if they all have records. It does not read their headers.
-     *
-     * @return a walk that stands at that batch; null if it took nothing
-     */
-    private BatchHeaders skipAhead(RecordBatch next, long checkedEnd) throws IOException {
-        long limit = Math.min(
-                Math.min(request.known().onlyRecords().endFrom(end), checkedEnd),
-                end + request.maxBytes() - selection.bytes());
-        long reads = (limit - end) / Math.max(next.sizeInBytes(), MIN_BYTES_PER_READ);
-        if (end < searchedEnd || reads < READS_PER_SEARCH) {
-            return null;
-        }
-        searchedEnd = limit;
-        // Without Raft entries, offsets and indexes rise together.
-        long endOffset = places.offset() + request.lastIndex() + 1 - places.index();
-        BatchHeaders found = lookup.lastBefore(file, range, request.endEntry(), endOffset, limit);
-        if (found == null || found.position() <= end) {
-            return null;
-        }
-        int bytes = (int) (found.position() - end);
-        long offsets = found.batch().baseOffset() - places.offset();
-        add(bytes);
-        selection.passRecords(bytes, places.index(), places.index() + offsets - 1);
-        places.skip(offsets);
-        end += bytes;
-        return found;
-    }
-
     private boolean isFragmented() {
         return LogReader.isFragmented(count, selection.bytes());
     }
@@ -182,7 +130,7 @@ final class FileSelection {
                 selection.firstIndex(),
                 selection.passedIndex(),
                 selection.isFull() || range.closed() && end == range.end());
-        return new FileRead(result, start, end, fromDisk, crcChecked, selection.recordBytes() == end - start);
+        return new FileRead(result, start, end, fromDisk, crcChecked);
     }
 
     /** Adds the next bytes of the file to the result. */

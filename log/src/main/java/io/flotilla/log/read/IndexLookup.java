@@ -40,64 +40,22 @@ public final class IndexLookup {
 
     /** Position of a batch that ends before an offset, near it if the index file is good; at worst 0. */
     public long positionBefore(FileHandle segment, FileRange range, long offset) throws IOException {
-        try {
-            long entry = floor(range, offset, Long.MAX_VALUE);
+        try (FileHandle index =
+                files.open(SegmentFiles.index(range.directory(), range.baseOffset()), FileSystem.Access.READ_SHARED)) {
+            long entry = IndexFiles.floor(index, range.baseOffset(), offset);
             if (entry < 0) {
                 return 0;
             }
-            if (batchOf(entry, segment, range) != null) {
-                return positionOf(entry);
+            long lastOffset = range.baseOffset() + (entry >>> Integer.SIZE);
+            long position = entry & 0xFFFFFFFFL;
+            BatchHeaders headers = new BatchHeaders(segment, position, range.end());
+            if (position < range.end() && headers.next() && headers.batch().lastOffset() == lastOffset) {
+                return position;
             }
         } catch (NoSuchFileException e) {
             LOG.info("{} has no offset index", range.file());
         }
         return range.closed() ? rebuild(segment, range).positionBefore(offset) : 0;
-    }
-
-    /**
-     * Finds the last indexed batch that ends before an offset and begins before a position.
-     *
-     * @param candidate an entry from {@link SegmentIndex#floor}, or -1. If it is within the limits, the file is not searched
-     * @return a walk that stands at that batch; null if there is none, or the index file is missing or wrong
-     */
-    BatchHeaders lastBefore(FileHandle segment, FileRange range, long candidate, long offset, long position)
-            throws IOException {
-        if (candidate >= 0 && lastOffsetOf(candidate, range) < offset && positionOf(candidate) < position) {
-            return batchOf(candidate, segment, range);
-        }
-        long entry;
-        try {
-            entry = floor(range, offset, position);
-        } catch (IOException e) {
-            // The caller reads the headers instead.
-            return null;
-        }
-        return entry < 0 ? null : batchOf(entry, segment, range);
-    }
-
-    private long floor(FileRange range, long offset, long position) throws IOException {
-        try (FileHandle index =
-                files.open(SegmentFiles.index(range.directory(), range.baseOffset()), FileSystem.Access.READ_SHARED)) {
-            return IndexFiles.floor(index, range.baseOffset(), offset, position);
-        }
-    }
-
-    /** A walk that stands at the batch that an entry names, or null if the segment has no such batch there. */
-    private static BatchHeaders batchOf(long entry, FileHandle segment, FileRange range) throws IOException {
-        BatchHeaders headers = new BatchHeaders(segment, positionOf(entry), range.end());
-        return positionOf(entry) < range.end()
-                        && headers.next()
-                        && headers.batch().lastOffset() == lastOffsetOf(entry, range)
-                ? headers
-                : null;
-    }
-
-    private static long lastOffsetOf(long entry, FileRange range) {
-        return range.baseOffset() + (entry >>> Integer.SIZE);
-    }
-
-    private static long positionOf(long entry) {
-        return entry & 0xFFFFFFFFL;
     }
 
     /** See {@link SegmentIndex#positionBeforeTime}. The position is at most the range's end; at worst 0. */

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads batches from segment files: what is no longer in memory. Each batch's CRC is checked, and its place and term, so a flipped bit
  * is reported and never served. Only what was checked or written a short time ago, and is still cached, is sent from the file without
- * another check. Blocking, for background threads; stateless.
+ * another CRC check. Blocking, for background threads; stateless.
  */
 public final class LogReader {
     /** What is less than this is copied: that costs less than a system call of its own for each part. */
@@ -30,6 +30,9 @@ public final class LogReader {
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
     private static final long UNKNOWN_OFFSET = -1;
     private static final int MAX_SMALL_PARTS = 16;
+
+    /** Reading the headers of smaller batches copies all their bytes, in more system calls than a CRC check takes. */
+    private static final int MIN_WALKED_BATCH_BYTES = 4 << 10;
 
     private final FileSystem files;
     private final PatchedFiles patched;
@@ -54,8 +57,7 @@ public final class LogReader {
      * @param lastIndex read no batch that ends after this
      * @param terms the term at {@code fromIndex} and those that begin after it
      * @param fromFile whether the bytes may stay in the file, to be sent from there
-     * @param known the parts of the file that may be sent without a check
-     * @param endEntry an entry of the index on the heap near the probable end of the read, or -1
+     * @param checked the parts of the file that may be sent without a check
      */
     public record Request(
             long offset,
@@ -67,8 +69,7 @@ public final class LogReader {
             Selection.Content content,
             List<TermStart> terms,
             boolean fromFile,
-            KnownRanges known,
-            long endEntry) {
+            FileRanges checked) {
         Selection selection() {
             return new Selection(fromIndex, lastIndex, maxBytes, atLeastOne, content);
         }
@@ -93,8 +94,7 @@ public final class LogReader {
                     content,
                     terms,
                     false,
-                    KnownRanges.NONE,
-                    -1);
+                    FileRanges.NONE);
         }
     }
 
@@ -156,9 +156,10 @@ public final class LogReader {
         Places first = new Places(index, offset, request.terms());
         long length = Math.min(request.expectedBytes(batch), range.end() - position);
         if (maySend && length >= LEAST_SENT_BYTES) {
-            FileSelection selection = new FileSelection(file, range, request, lookup, position, first);
+            FileSelection selection = new FileSelection(file, range, request, position, first);
             FileRead sent;
-            if (!fromDisk && request.known().checked().endFrom(position) - position >= LEAST_SENT_BYTES) {
+            boolean checked = !fromDisk && request.checked().endFrom(position) - position >= LEAST_SENT_BYTES;
+            if (checked && batch.sizeInBytes() >= MIN_WALKED_BATCH_BYTES) {
                 sent = selection.takeChecked(headers, cachedEnd);
                 fromDisk = selection.wasEvicted();
             } else {

@@ -49,12 +49,6 @@ public final class Places {
         offset = batch.nextOffset();
     }
 
-    /** Moves past batches that take this many offsets and include no Raft entry. */
-    public void skip(long offsets) {
-        index += offsets;
-        offset += offsets;
-    }
-
     /** Index of the entry that belongs at the place that is reached. */
     public long index() {
         return index;

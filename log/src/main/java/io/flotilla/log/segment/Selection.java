@@ -27,7 +27,6 @@ public final class Selection {
     private final Content content;
 
     private int bytes;
-    private int recordBytes;
     private long firstIndex;
     private long passedIndex;
     private boolean full;
@@ -51,11 +50,6 @@ public final class Selection {
     /** Index of the last record of a batch, or of a Raft entry, that begins at an index. */
     public static long lastIndexOf(RecordBatch batch, long index) {
         return batch.isRaftEntry() ? index : index + batch.offsetCount() - 1;
-    }
-
-    /** Whether every reader gets this batch, wherever it stands. */
-    public static boolean hasRecords(RecordBatch batch) {
-        return !batch.isRaftEntry() && batch.recordCount() > 0;
     }
 
     /** Whether a batch that ends at an index lies before what is wanted. */
@@ -90,16 +84,7 @@ public final class Selection {
         if (isWanted(batch, last)) {
             firstIndex = bytes == 0 ? first : firstIndex;
             bytes += batch.sizeInBytes();
-            recordBytes += hasRecords(batch) ? batch.sizeInBytes() : 0;
         }
-        passedIndex = last;
-    }
-
-    /** Takes consecutive batches, which must all have records and be within the limits. */
-    public void passRecords(int size, long first, long last) {
-        firstIndex = bytes == 0 ? first : firstIndex;
-        bytes += size;
-        recordBytes += size;
         passedIndex = last;
     }
 
@@ -111,11 +96,6 @@ public final class Selection {
     /** Bytes taken. */
     public int bytes() {
         return bytes;
-    }
-
-    /** Bytes taken in batches that have records. */
-    public int recordBytes() {
-        return recordBytes;
     }
 
     /** Index of the first entry taken. */

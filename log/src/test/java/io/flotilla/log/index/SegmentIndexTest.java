@@ -96,12 +96,9 @@ class SegmentIndexTest {
         store(index, 700);
         try (FileHandle file = disk.open(OFFSETS, FileSystem.Access.READ)) {
             for (long offset = 1000; offset < 1020; offset++) {
-                long found = IndexFiles.floor(file, 1000, offset, Long.MAX_VALUE);
+                long found = IndexFiles.floor(file, 1000, offset);
                 long position = found < 0 ? 0 : found & 0xFFFFFFFFL;
                 assertThat(position).isEqualTo(index.positionBefore(offset));
-                for (long limit = 0; limit <= 800; limit += 50) {
-                    assertThat(IndexFiles.floor(file, 1000, offset, limit)).isEqualTo(index.floor(offset, limit));
-                }
             }
         }
     }

@@ -57,8 +57,7 @@ class LogReaderTest {
                 Selection.Content.BATCHES,
                 List.of(new TermStart(1, 1, 0)),
                 false,
-                KnownRanges.NONE,
-                -1);
+                FileRanges.NONE);
 
         ReadResult.Batches read =
                 (ReadResult.Batches) reader.read(new FileRange(directory, 0, 0, 100L * size, true), request)
@@ -101,8 +100,7 @@ class LogReaderTest {
                         Selection.Content.BATCHES,
                         List.of(new TermStart(1, 1, 0)),
                         false,
-                        KnownRanges.NONE,
-                        -1);
+                        FileRanges.NONE);
                 ReadResult.Batches read =
                         (ReadResult.Batches) reader.read(range, request).result();
                 assertThat(read.firstIndex()).isEqualTo(i + 1);
