@@ -57,7 +57,7 @@ public final class LogReader {
      * @param lastIndex read no batch that ends after this
      * @param terms the term at {@code fromIndex} and those that begin after it
      * @param fromFile whether the bytes may stay in the file, to be sent from there
-     * @param checked the parts of the file that may be sent without a check
+     * @param checked the parts of the file that may be sent without a CRC check
      */
     public record Request(
             long offset,
