@@ -12,6 +12,9 @@ public final class RecoveryTerms {
     /** Elections alone never reach this term. */
     private static final int MIN_TERM = 100_000_000;
 
+    /** A group's terms stay at or below this one until its first recovery, and above it from then on. */
+    public static final int LAST_BEFORE_RECOVERY = MIN_TERM - 1;
+
     /** A recovery skips at least this many terms. The lost voters may have used up to half of them. */
     static final int SKIPPED = 1_000;
 

@@ -79,7 +79,9 @@ public final class OffsetForLeaderEpochHandler
         if (error != ErrorCode.NONE) {
             return refused(asked, error);
         }
-        EpochEnd end = replica.offsets().endOffsetForEpoch(asked.leaderEpoch());
+        EpochEnd end = asked.leaderEpoch() == EpochZero.EPOCH
+                ? EpochZero.end(replica)
+                : replica.offsets().endOffsetForEpoch(asked.leaderEpoch());
         return OffsetForLeaderEpochResponse.Partition.builder()
                 .partition(asked.partition())
                 .leaderEpoch(end.epoch())

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.group;
 
+import io.flotilla.broker.api.data.EpochZero;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.config.PauseSetting;
 import io.flotilla.broker.group.CommitCommand;
@@ -10,6 +11,8 @@ import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.Leaders;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -43,6 +46,7 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
 
     private final GroupCoordinators coordinators;
     private final MetadataCache metadata;
+    private final Leaders leaders;
     private final Supplier<CompletableFuture<Void>> caughtUp;
 
     /**
@@ -50,9 +54,13 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
      *     fails when that cannot be found out now
      */
     public OffsetCommitHandler(
-            GroupCoordinators coordinators, MetadataCache metadata, Supplier<CompletableFuture<Void>> caughtUp) {
+            GroupCoordinators coordinators,
+            MetadataCache metadata,
+            Leaders leaders,
+            Supplier<CompletableFuture<Void>> caughtUp) {
         this.coordinators = coordinators;
         this.metadata = metadata;
+        this.leaders = leaders;
         this.caughtUp = caughtUp;
     }
 
@@ -161,11 +169,14 @@ public final class OffsetCommitHandler implements Handler<OffsetCommitRequest, O
         return topic != null && topic.hasPartition(partition.partitionIndex());
     }
 
-    private static OffsetToCommit toCommit(TopicInfo topic, OffsetCommitRequest.Partition partition) {
+    private OffsetToCommit toCommit(TopicInfo topic, OffsetCommitRequest.Partition partition) {
         return new OffsetToCommit(
                 new TopicPartition(topic.name(), topic.id(), partition.partitionIndex()),
                 partition.committedOffset(),
-                partition.committedLeaderEpoch(),
+                EpochZero.forCommit(
+                        partition.committedLeaderEpoch(),
+                        new PartitionId(topic.id(), partition.partitionIndex()),
+                        leaders),
                 partition.committedMetadata());
     }
 

@@ -1,5 +1,6 @@
 package io.flotilla.broker.api.txn;
 
+import io.flotilla.broker.api.data.EpochZero;
 import io.flotilla.broker.api.data.Partitions;
 import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.coordinator.TransactionalWrite;
@@ -10,6 +11,8 @@ import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.metadata.leaders.Leaders;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -49,6 +52,7 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
     private final GroupCoordinators groups;
     private final TransactionVerifier verifier;
     private final MetadataCache metadata;
+    private final Leaders leaders;
     private final Supplier<CompletableFuture<Void>> caughtUp;
 
     /** Creates the handler; {@code caughtUp} completes once the metadata here has all topics that this broker has heard of. */
@@ -56,10 +60,12 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
             GroupCoordinators groups,
             TransactionVerifier verifier,
             MetadataCache metadata,
+            Leaders leaders,
             Supplier<CompletableFuture<Void>> caughtUp) {
         this.groups = groups;
         this.verifier = verifier;
         this.metadata = metadata;
+        this.leaders = leaders;
         this.caughtUp = caughtUp;
     }
 
@@ -157,7 +163,10 @@ public final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequ
                     offsets.add(new CommitCommand.OffsetToCommit(
                             new TopicPartition(topic.name(), topic.id(), partition.partitionIndex()),
                             partition.committedOffset(),
-                            partition.committedLeaderEpoch(),
+                            EpochZero.forCommit(
+                                    partition.committedLeaderEpoch(),
+                                    new PartitionId(topic.id(), partition.partitionIndex()),
+                                    leaders),
                             partition.committedMetadata()));
                 }
             }

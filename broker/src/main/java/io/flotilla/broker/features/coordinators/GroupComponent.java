@@ -147,7 +147,7 @@ public final class GroupComponent implements Component {
                 new LeaveGroupHandler(groups),
                 consumerProtocol(upToDateForNewMembers(heartbeats, heartbeat -> heartbeat.memberEpoch() == 0)),
                 consumerProtocol(new ConsumerGroupDescribeHandler(groups, metadata)),
-                new OffsetCommitHandler(groups, metadata, this::caughtUp),
+                new OffsetCommitHandler(groups, metadata, parts.leaders(), this::caughtUp),
                 parts.upToDate(new OffsetFetchHandler(groups, metadata)),
                 new OffsetDeleteHandler(groups, metadata),
                 new ListGroupsHandler(groups),

@@ -166,8 +166,8 @@ public final class TransactionComponent implements Component {
     @Override
     public List<Handler<?, ?>> handlers() {
         AddPartitionsToTxnHandler addPartitions = new AddPartitionsToTxnHandler(coordinators, parts.metadata());
-        TxnOffsetCommitHandler commitOffsets =
-                new TxnOffsetCommitHandler(groups.coordinators(), verifier, parts.metadata(), groups::caughtUp);
+        TxnOffsetCommitHandler commitOffsets = new TxnOffsetCommitHandler(
+                groups.coordinators(), verifier, parts.metadata(), parts.leaders(), groups::caughtUp);
         return List.of(
                 new FindCoordinatorHandler(groups.coordinators(), coordinators),
                 new InitProducerIdHandler(producerIds, coordinators, parts.audit()),

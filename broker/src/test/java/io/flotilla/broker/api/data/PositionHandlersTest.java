@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestCluster;
 import io.flotilla.broker.request.TestClient;
+import io.flotilla.raft.core.RecoveryTerms;
 import io.flotilla.testing.NoLeaks;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DeleteRecordsRequest;
@@ -83,6 +84,37 @@ class PositionHandlersTest {
         assertEnd(next, first, first, 2);
         assertEnd(next, second, second, 3);
         assertEnd(next, second + 1, -1, -1);
+    }
+
+    @Test
+    void epochZeroEndsWithTheLogAfterElectionsAndDeletions() {
+        assertEnd(leader, 0, 0, 0);
+        cluster.produce(leader, Batches.of("a", "b"));
+        assertEnd(leader, 0, 0, 2);
+        cluster.cutOff(leader);
+        int next = cluster.awaitLeaderOtherThan(leader);
+        cluster.produce(next, Batches.of("c", "d"));
+        cluster.deleteRecords(next, 3);
+        assertEnd(next, 0, 0, 4);
+    }
+
+    @Test
+    void epochZeroEndsWhereAForcedRecoveryTruncatedTheLogButNotBelowItsStart() {
+        int survivor = leader % 3 + 1;
+        cluster.produce(leader, Batches.of("a", "b"));
+        cluster.awaitEqualReplicas();
+        cluster.cutOff(survivor);
+        cluster.produce(leader, Batches.of("lost"));
+        cluster.kill(leader);
+        cluster.kill(survivor % 3 + 1);
+        cluster.awaitElections();
+        cluster.loop.execute(() -> cluster.replica(survivor).group().forceSoleVoter(RecoveryTerms.next(0, 0)));
+        cluster.await(() -> cluster.replica(survivor).isLeading());
+        cluster.produce(survivor, Batches.of("c", "d", "e"));
+        assertEnd(survivor, 0, 0, 2);
+
+        cluster.deleteRecords(survivor, 4);
+        assertEnd(survivor, 0, 0, 4);
     }
 
     @Test

@@ -61,7 +61,7 @@ final class GroupApis {
             case LEAVE_GROUP -> new LeaveGroupHandler(bed.groups);
             case CONSUMER_GROUP_HEARTBEAT ->
                 new ConsumerGroupHeartbeatHandler(bed.groups, bed.metadata, new SystemRandom(), bed.loop);
-            case OFFSET_COMMIT -> new OffsetCommitHandler(bed.groups, bed.metadata, () -> upToDate.get());
+            case OFFSET_COMMIT -> new OffsetCommitHandler(bed.groups, bed.metadata, bed.leaders, () -> upToDate.get());
             case OFFSET_FETCH ->
                 new UpToDateHandler<>(new OffsetFetchHandler(bed.groups, bed.metadata), () -> upToDate.get());
             case OFFSET_DELETE -> new OffsetDeleteHandler(bed.groups, bed.metadata);

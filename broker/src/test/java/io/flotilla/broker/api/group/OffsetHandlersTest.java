@@ -7,6 +7,7 @@ import io.flotilla.broker.group.TestCoordinators;
 import io.flotilla.broker.group.classic.MemberIdentity;
 import io.flotilla.broker.group.offsets.TopicPartition;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.OffsetCommitRequest;
@@ -20,6 +21,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The APIs of committed offsets in every version, through the bytes of both request and response. */
@@ -55,6 +57,26 @@ class OffsetHandlersTest {
                 .extracting(OffsetFetchResponse.GroupPartition::committedOffset)
                 .containsExactly(-1L, 42L);
         assertThat(partitions.get(1).metadata()).isEqualTo("note");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 0, 0", "900000000, 0, 900000000", "900000000, 3, 3", "900000000, -1, -1"})
+    void theCurrentEpochReplacesEpochZeroOnlyAfterAForcedRecovery(int term, int committed, int stored) {
+        bed.leaders.set(new PartitionId(topic.id(), 1), 1, term);
+        OffsetCommitRequest request = OffsetCommitRequest.builder()
+                .groupId("g")
+                .topics(List.of(OffsetCommitRequest.Topic.builder()
+                        .topicId(topic.id())
+                        .partitions(List.of(new OffsetCommitRequest.Partition(1, 42, committed, "")))
+                        .build()))
+                .build();
+        apis.ask(ApiKey.OFFSET_COMMIT, 10, request);
+
+        OffsetFetchResponse found = apis.ask(ApiKey.OFFSET_FETCH, 7, GroupApis.fetch(7, topic.name(), topic.id()));
+        OffsetFetchResponse.Partition offset =
+                found.topics().get(0).partitions().get(1);
+        assertThat(offset.committedOffset()).isEqualTo(42);
+        assertThat(offset.committedLeaderEpoch()).isEqualTo(stored);
     }
 
     @ParameterizedTest
