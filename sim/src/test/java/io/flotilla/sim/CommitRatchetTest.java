@@ -11,13 +11,17 @@ import io.flotilla.sim.world.SimWorld;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
+import io.flotilla.wire.message.FetchRequest;
+import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.OffsetCommitRequest;
 import io.flotilla.wire.message.OffsetCommitResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
+import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -89,6 +93,79 @@ class CommitRatchetTest {
             int size, int loops, int partitions, double messages, double frames, double rounds, double wakeUps) {
         start(size, loops);
         assertAtMost(new Cost(messages, frames, rounds, wakeUps, 1.1), measure(400 * size, () -> produce(partitions)));
+    }
+
+    /** Each follower gets the entry and its commit in a frame each, and acknowledges it. The spare one still shares its syncs. */
+    @ParameterizedTest(name = "{0} requests/s")
+    @CsvSource({"400, 6.1, 5.8, 2.1, 11.5", "20, 6.1, 6.1, 2.85, 19.6"})
+    void aProduceWithConsumersOnAllReplicas(int rate, double messages, double frames, double rounds, double wakeUps) {
+        start(3, 1);
+        List<Tail> consumers =
+                IntStream.rangeClosed(1, brokers).mapToObj(Tail::new).toList();
+        consumers.forEach(Tail::fetch);
+        cluster.run(1_000);
+        Cost cost = measure(rate, () -> produce(1));
+        assertAtMost(new Cost(messages, frames, rounds, wakeUps, LATENCY_MS), cost);
+        assertThat(consumers)
+                .allSatisfy(consumer -> assertThat(consumer.medianDelayMs()).isLessThan(2));
+    }
+
+    /** Follows the end of all partitions on one broker, and times the records that it gets from followers. */
+    private final class Tail {
+        private final int broker;
+        private final long[][] offsets = new long[brokers][PARTITIONS_PER_BROKER];
+        private final List<Long> delaysMs = new ArrayList<>();
+
+        Tail(int broker) {
+            this.broker = broker;
+        }
+
+        void fetch() {
+            var request = FetchRequest.builder()
+                    .minBytes(1)
+                    .maxWaitMs(500)
+                    .topics(IntStream.range(0, brokers).mapToObj(this::topic).toList())
+                    .build();
+            var unused = cluster.callAsOperator(broker, request, 12, FetchResponse.class, this::take)
+                    .thenRun(this::fetch);
+        }
+
+        private FetchRequest.Topic topic(int index) {
+            return FetchRequest.Topic.builder()
+                    .topic("t" + (index + 1))
+                    .partitions(IntStream.range(0, PARTITIONS_PER_BROKER)
+                            .mapToObj(partition -> FetchRequest.Partition.builder()
+                                    .partition(partition)
+                                    .fetchOffset(offsets[index][partition])
+                                    .partitionMaxBytes(1 << 20)
+                                    .build())
+                            .toList())
+                    .build();
+        }
+
+        private boolean take(FetchResponse response) {
+            for (int index = 0; index < brokers; index++) {
+                for (FetchResponse.Partition answer :
+                        response.responses().get(index).partitions()) {
+                    assertThat(answer.errorCode()).isZero();
+                    ByteBuf records = answer.records();
+                    if (records.isReadable()) {
+                        offsets[index][answer.partitionIndex()] = answer.highWatermark();
+                    }
+                    if (records.isReadable() && index + 1 != broker) {
+                        long sentMs = new RecordBatch()
+                                .wrap(records, records.readerIndex())
+                                .maxTimestamp();
+                        delaysMs.add(cluster.broker(1).process().millis() - sentMs);
+                    }
+                }
+            }
+            return true;
+        }
+
+        long medianDelayMs() {
+            return delaysMs.stream().sorted().toList().get(delaysMs.size() / 2);
+        }
     }
 
     @Test

@@ -196,6 +196,12 @@ final class GroupEvents implements GroupListener {
     }
 
     @Override
+    public void redirectsConsumers(boolean redirects) {
+        replica.redirectsConsumers = redirects;
+        replica.stateChanged();
+    }
+
+    @Override
     public void refused(int from, String reason) {
         shard.logThrottle()
                 .log(LOG.atWarn(), "{}: entries from broker {} were refused: {}", replica.name, from, reason);

@@ -7,6 +7,7 @@ import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
+import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -43,6 +44,7 @@ public final class ReplicaReads {
      * @param atLeastOne return the first batch even if it is larger than {@code maxBytes}
      */
     public CompletableFuture<ReadResult> read(long offset, int maxBytes, boolean atLeastOne) {
+        replica.group.consumerFetched();
         long limitOffset = readableEnd();
         return read(
                 offset,
@@ -54,6 +56,7 @@ public final class ReplicaReads {
 
     /** Reads like {@link #read(long, int, boolean)}, up to the last stable offset, and lists the aborted transactions that overlap. */
     public CompletableFuture<ReadResult> readStable(long offset, int maxBytes, boolean atLeastOne) {
+        replica.group.consumerFetched();
         long limitOffset = replica.lastStableOffset();
         return read(
                 offset,
@@ -61,6 +64,11 @@ public final class ReplicaReads {
                 maxBytes,
                 atLeastOne,
                 from -> log.fetchCommitted(from, limitOffset, maxBytes, atLeastOne));
+    }
+
+    /** On the leader, returns the one of these brokers that a consumer should read from instead, or -1 if none qualifies. */
+    public int chooseFollower(NodeSet candidates) {
+        return replica.group.chooseReadReplica(candidates);
     }
 
     /** Reads committed batches for a state machine. Fails with {@link NotLeaderException} if the offset cannot be read here. */

@@ -43,6 +43,7 @@ public abstract class ReplicaView implements LedPartition {
     volatile BatchLimits limits;
     volatile int term;
     volatile int leaderId = -1;
+    volatile boolean redirectsConsumers;
     volatile boolean elected;
     volatile boolean leading;
     volatile int lastLedTerm = -1;
@@ -131,6 +132,11 @@ public abstract class ReplicaView implements LedPartition {
     /** Node id of the leader in this term, or -1. */
     public final int leaderId() {
         return leaderId;
+    }
+
+    /** Whether the leader has ordered this follower to send its consumers back, because it lags or its broker is unfit. */
+    public final boolean redirectsConsumers() {
+        return redirectsConsumers;
     }
 
     /** Whether this replica has won its term; unlike {@link #isLeading}, it may not have committed in it yet. */

@@ -63,6 +63,7 @@ public abstract class ReplicaWatch extends Waiters.Wait {
         if (watched != null && watched.stateVersion() == seenVersion) {
             watched.watches.await(seenVersion + 1, Replica.NO_DEADLINE, this);
             registered = true;
+            watched.group.consumerFetched();
         } else {
             reached();
         }

@@ -17,7 +17,11 @@ public final class RaftPayloadCheck {
         Fuzz.check(
                 ElectionWitness.read(payload).length() <= ElectionWitness.MAX_REASON_BYTES, "the reason is too long");
         boolean enough = input.length == 0 || input[0] == 0;
-        Fuzz.check((FullFollowers.spaceIn(payload) == DiskSpace.ENOUGH) == enough, "the disk space is wrong");
+        Fuzz.check((FollowerReport.spaceIn(payload) == DiskSpace.ENOUGH) == enough, "the disk space is wrong");
+        boolean unread = input.length < 2 || input[1] == 0;
+        Fuzz.check(
+                (FollowerReport.consumersIn(payload) == FollowerReport.Consumers.NONE) == unread,
+                "the consumers are wrong");
         Fuzz.check(payload.readableBytes() == input.length, "a parser consumed the payload");
     }
 }

@@ -39,6 +39,12 @@ final class InSyncReplicas {
         return members;
     }
 
+    /** See {@link RaftCore#lagNanos}. */
+    long lagOf(int node) {
+        Progress peer = replication.find(node);
+        return peer != null && members.contains(node) ? peer.lag.last() : Lag.UNKNOWN;
+    }
+
     /** Begins a term; call before its first entry is appended. */
     void start() {
         inheritedIndex = replica.log.lastIndex();

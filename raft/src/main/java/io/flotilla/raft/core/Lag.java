@@ -20,6 +20,7 @@ final class Lag {
 
     private boolean known;
     private long lastMatchIndex;
+    private long lastLag = UNKNOWN;
 
     /**
      * Takes a measurement. Under steady load a follower that commits do not wait for is always a little behind, so it is compared
@@ -35,7 +36,8 @@ final class Lag {
         if (matchIndex >= commitIndex) {
             target = NO_TARGET;
             known = true;
-            return 0;
+            lastLag = 0;
+            return lastLag;
         }
         if (target == NO_TARGET || matchIndex >= target) {
             known |= target != NO_TARGET;
@@ -43,12 +45,19 @@ final class Lag {
             target = commitIndex;
             targetNanos = nowNanos;
         }
-        return known ? nowNanos - caughtUpNanos : UNKNOWN;
+        lastLag = known ? nowNanos - caughtUpNanos : UNKNOWN;
+        return lastLag;
+    }
+
+    /** The result of the last measurement. */
+    long last() {
+        return lastLag;
     }
 
     /** Discards all measurements. */
     void reset() {
         known = false;
+        lastLag = UNKNOWN;
         target = NO_TARGET;
     }
 

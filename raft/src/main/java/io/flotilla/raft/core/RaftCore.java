@@ -284,6 +284,14 @@ public final class RaftCore implements QuorumView {
         return leading.inSync().members();
     }
 
+    /**
+     * How many nanoseconds ago a follower durably held all that was committed, as of the last acknowledgement or tick.
+     * {@link Long#MAX_VALUE} unless it is one of this leader's {@link #inSyncReplicas}.
+     */
+    public long lagNanos(int node) {
+        return leading.inSync().lagOf(node);
+    }
+
     /** A follower leaves {@link #inSyncReplicas} when it lacks entries that were committed this many nanoseconds ago. */
     public void setMaxLag(long nanos) {
         leading.inSync().setMaxLag(nanos);

@@ -34,9 +34,17 @@ final class FollowerFeed {
     private final CopyQueue copies;
     private final LinkThrottle links;
     private final FullFollowers full;
+    private final ReadReplicas readReplicas;
 
-    FollowerFeed(RaftGroup group, GroupStorage storage, Outbox outbox, GroupHost host, FullFollowers full) {
+    FollowerFeed(
+            RaftGroup group,
+            GroupStorage storage,
+            Outbox outbox,
+            GroupHost host,
+            FullFollowers full,
+            ReadReplicas readReplicas) {
         this.full = full;
+        this.readReplicas = readReplicas;
         this.group = group;
         this.core = group.core();
         this.storage = storage;
@@ -49,13 +57,18 @@ final class FollowerFeed {
     void replicate(Replicate intent) {
         if (isNew(intent) && links.takesNewEntries(intent.peer())) {
             // New entries are in memory: they go ahead of what others lack.
-            boolean mayWait = !intent.awaited() && !group.options().promptCommits();
+            boolean mayWait = !intent.awaited() && !isPrompt(intent.peer());
             readAndSend(intent, intent.awaited(), mayWait ? ENOUGH_BYTES : 0, () -> {});
         } else if (isCopying(intent)) {
             copies.add(rankOf(intent), () -> sendInTurn(intent));
         } else {
             sendInTurn(intent);
         }
+    }
+
+    /** Whether readers on this follower wait for each entry and commit, so that nothing is deferred. */
+    private boolean isPrompt(int node) {
+        return group.options().promptCommits() || readReplicas.serves(node);
     }
 
     private void sendInTurn(Replicate intent) {
@@ -175,8 +188,11 @@ final class FollowerFeed {
     void committed() {
         NodeSet members = core.configuration().members();
         for (int i = 0; i < members.size(); i++) {
-            if (members.get(i) != host.nodeId()) {
-                follower(members.get(i)).enqueue();
+            int node = members.get(i);
+            if (readReplicas.serves(node)) {
+                follower(node).sendCommitNotice();
+            } else if (node != host.nodeId()) {
+                follower(node).enqueue();
             }
         }
     }
@@ -251,7 +267,8 @@ final class FollowerFeed {
 
         /** Many bytes cannot wait for long, or they would have to be read back from the file. */
         boolean isUrgent() {
-            return deferred != null && (core.awaits(node) || (deferredBytes >= ENOUGH_BYTES && hasGathered()));
+            return deferred != null
+                    && (core.awaits(node) || isPrompt(node) || (deferredBytes >= ENOUGH_BYTES && hasGathered()));
         }
 
         private boolean hasGathered() {
@@ -277,7 +294,7 @@ final class FollowerFeed {
             }
         }
 
-        private void sendCommitNotice() {
+        void sendCommitNotice() {
             long commit = core.commitIndex();
             if (toldCommit < commit
                     && !group.isClosed()

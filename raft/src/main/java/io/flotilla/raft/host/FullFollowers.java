@@ -3,16 +3,13 @@ package io.flotilla.raft.host;
 import io.flotilla.raft.core.PeerStatus;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Replicate;
-import io.flotilla.raft.core.Role;
 import io.flotilla.raft.message.AppendResponse;
 import io.flotilla.raft.message.CommitNotice;
 import io.flotilla.raft.message.EntryKind;
-import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.raft.quorum.Quorum;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -31,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class FullFollowers {
     private static final int NOTICE_TICKS = 25;
     private static final int NOTICE_BYTES = 1 + Long.BYTES;
-    private static final List<DiskSpace> LEVELS = List.of(DiskSpace.values());
 
     private static final class Follower {
         DiskSpace space = DiskSpace.SHORT;
@@ -76,34 +72,23 @@ final class FullFollowers {
         return needsFull;
     }
 
-    /** Returns the payload for this follower's {@link AppendResponse}; null with enough space. */
-    @Nullable
-    ByteBuf report() {
-        DiskSpace space = group.options().internal() ? DiskSpace.ENOUGH : storage.diskSpace();
-        return space == DiskSpace.ENOUGH ? null : Unpooled.wrappedBuffer(new byte[] {(byte) space.ordinal()});
+    /** What this follower reports to its leader. */
+    DiskSpace ownSpace() {
+        return group.options().internal() ? DiskSpace.ENOUGH : storage.diskSpace();
     }
 
-    /** Reads a message's payload. Call before the core steps the message. */
-    void receiving(int from, RaftMessage message, ByteBuf payload) {
-        if (message.term() != core.term()) {
-            return;
-        }
-        if (message instanceof AppendResponse && core.role() == Role.LEADER) {
-            reported(from, spaceIn(payload));
-        } else if (message instanceof CommitNotice && payload.readableBytes() >= NOTICE_BYTES) {
-            if (spaceIn(payload) != storage.diskSpace()) {
+    /** Reads the payload of this term's commit notice. */
+    void noticed(ByteBuf payload) {
+        if (payload.readableBytes() >= NOTICE_BYTES) {
+            if (FollowerReport.spaceIn(payload) != storage.diskSpace()) {
                 core.acknowledge();
             }
             listener.logStartCommitted(payload.getLong(payload.readerIndex() + 1));
         }
     }
 
-    static DiskSpace spaceIn(ByteBuf payload) {
-        int level = payload.isReadable() ? payload.getUnsignedByte(payload.readerIndex()) : 0;
-        return LEVELS.get(Math.min(level, LEVELS.size() - 1));
-    }
-
-    private void reported(int node, DiskSpace space) {
+    /** Takes the report of a follower's acknowledgement. */
+    void reported(int node, DiskSpace space) {
         if (space != DiskSpace.ENOUGH) {
             followers.computeIfAbsent(node, absent -> new Follower()).space = space;
             recount();

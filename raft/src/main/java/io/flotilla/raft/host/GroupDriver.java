@@ -12,6 +12,7 @@ import io.flotilla.raft.core.SendSnapshot;
 import io.flotilla.raft.core.SoftState;
 import io.flotilla.raft.message.AppendRequest;
 import io.flotilla.raft.message.AppendResponse;
+import io.flotilla.raft.message.CommitNotice;
 import io.flotilla.raft.message.RaftMessage;
 import io.flotilla.raft.message.ReadIndexRequest;
 import io.flotilla.raft.message.VoteRequest;
@@ -40,6 +41,8 @@ final class GroupDriver {
     private final DeferredSync sync;
     private final FollowerPace pace;
     private final FullFollowers full;
+    private final ReadReplicas readReplicas;
+    private final LocalConsumers consumers;
     private final FollowerFeed feed;
     private final SnapshotFeed snapshots;
     private final SnapshotIntake intake;
@@ -88,13 +91,23 @@ final class GroupDriver {
         this.entries = new EntryBytes(storage);
         this.sync = new DeferredSync(group, storage, host.deferred());
         this.full = new FullFollowers(group, storage, listener, outbox);
-        this.feed = new FollowerFeed(group, storage, outbox, host, full);
+        this.readReplicas = new ReadReplicas(group, outbox, host);
+        this.consumers = new LocalConsumers(group, listener, host);
+        this.feed = new FollowerFeed(group, storage, outbox, host, full, readReplicas);
         this.snapshots = new SnapshotFeed(group, storage, outbox, host.linkThrottle());
         this.intake = new SnapshotIntake(group, storage, listener, new IncomingSnapshot(host.allocator()));
     }
 
     FullFollowers fullFollowers() {
         return full;
+    }
+
+    ReadReplicas readReplicas() {
+        return readReplicas;
+    }
+
+    LocalConsumers consumers() {
+        return consumers;
     }
 
     boolean isClosed() {
@@ -158,7 +171,7 @@ final class GroupDriver {
                 if (step instanceof AppendRequest request) {
                     append(from, request, payload.readableBytes());
                 } else {
-                    full.receiving(from, step, payload);
+                    readReport(from, step, payload);
                     core.step(from, step);
                     if (step instanceof ReadIndexRequest) {
                         feed.sendNowTo(from); // Its read waits for all committed entries.
@@ -171,6 +184,20 @@ final class GroupDriver {
         } finally {
             receivedPayload = null;
             entries.close();
+        }
+    }
+
+    /** Reads what a message's payload says of disks and consumers. Call before the core steps the message. */
+    private void readReport(int from, RaftMessage message, ByteBuf payload) {
+        if (message.term() != core.term()) {
+            return;
+        }
+        if (message instanceof AppendResponse && core.role() == Role.LEADER) {
+            full.reported(from, FollowerReport.spaceIn(payload));
+            readReplicas.reported(from, FollowerReport.consumersIn(payload));
+        } else if (message instanceof CommitNotice) {
+            full.noticed(payload);
+            consumers.noticed(payload);
         }
     }
 
@@ -252,7 +279,8 @@ final class GroupDriver {
         // The answer that a commit still needs will wake the loop anyway.
         setAwaitsDisk(closed || !(role == Role.LEADER ? core.awaitsFollowers() : sync.mayHearLate()));
         if (!closed
-                && (core.needsTicks()
+                && (readReplicas.update()
+                        || core.needsTicks()
                         || sync.needsTicks()
                         || pace.needsTicks()
                         || !full.nodes().isEmpty())) {
@@ -286,7 +314,9 @@ final class GroupDriver {
         for (Envelope envelope : ready.messages()) {
             RaftMessage message = envelope.message();
             if (!sync.defers(envelope.to(), message) && pace.maySend(message)) {
-                ByteBuf payload = message instanceof AppendResponse ? full.report() : witness.payloadOf(message);
+                ByteBuf payload = message instanceof AppendResponse
+                        ? FollowerReport.of(full.ownSpace(), consumers.state())
+                        : witness.payloadOf(message);
                 outbox.add(envelope.to(), group.id(), message, payload);
             }
         }
@@ -342,6 +372,8 @@ final class GroupDriver {
             pace.stopFollowing();
         }
         full.reset();
+        readReplicas.reset();
+        consumers.reset();
         succession.roleChanged();
         snapshots.stop();
         listener.roleChanged(state.role(), state.leaderId(), state.term());
@@ -363,6 +395,7 @@ final class GroupDriver {
         }
         committedTerm = core.term();
         intake.reached(commitIndex);
+        consumers.committed();
         listener.committed(commitIndex);
         if (role == Role.LEADER) {
             feed.committed();

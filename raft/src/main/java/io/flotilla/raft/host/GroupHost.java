@@ -350,9 +350,13 @@ public final class GroupHost {
         return linkThrottle;
     }
 
-    /** Names the brokers that let others stand first when a leader is gone. They still vote, and stand when their timers expire. */
+    /**
+     * Names the brokers whose followers serve no consumers, and let others stand first when a leader is gone. They still vote, and stand
+     * when their timers expire.
+     */
     public void setUnfit(NodeSet nodes) {
         unfit = nodes;
+        List.copyOf(groups.values()).forEach(RaftGroup::fitnessChanged);
     }
 
     NodeSet unfit() {

@@ -208,6 +208,27 @@ public final class RaftGroup implements LeaderControl {
         return driver.fullFollowers().areNeeded();
     }
 
+    /**
+     * Chooses the follower that a consumer should read from, and prepares it for that; see {@link ReadReplicas}.
+     *
+     * @return one of the candidates, or {@link RaftCore#NO_NODE} if none qualifies or this replica does not lead
+     */
+    public int chooseReadReplica(NodeSet candidates) {
+        return isClosed() ? RaftCore.NO_NODE : driver.readReplicas().choose(candidates);
+    }
+
+    /** A consumer reads from this replica, or waits for its next commit. A follower then gets entries and commits without delay. */
+    public void consumerFetched() {
+        driver.consumers().fetched();
+    }
+
+    /** The set of {@linkplain GroupHost#setUnfit unfit brokers} has changed. */
+    void fitnessChanged() {
+        if (!driver.readReplicas().isEmpty()) {
+            input(() -> {});
+        }
+    }
+
     /** The log is durable up to this index; must not be called for what has been truncated since. */
     public void appended(long index) {
         driver.appended(index);

@@ -281,6 +281,7 @@ final class HostCluster {
         Role role = Role.FOLLOWER;
         int leader = RaftCore.NO_NODE;
         long committed;
+        boolean redirects;
         final List<String> refusals = new ArrayList<>();
 
         /** The voters that this replica works towards while it leads, or null. */
@@ -329,6 +330,11 @@ final class HostCluster {
             if (next != null) {
                 group.proposeConfiguration(next);
             }
+        }
+
+        @Override
+        public void redirectsConsumers(boolean isRedirecting) {
+            redirects = isRedirecting;
         }
 
         @Override

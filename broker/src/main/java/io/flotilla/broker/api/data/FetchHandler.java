@@ -87,7 +87,8 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
                     quotas.fetchBytes(context.principal(), context.clientId(), context.connectionId()));
             NodeSet nearer = nearest.nearer(partitions.image(), request.rackId());
             int maxWaitMs = Math.min(request.maxWaitMs(), MOST_WAIT_MS) - context.waitedMs();
-            FetchSession.Reader reader = new FetchSession.Reader(context.requester(), nearer, readCommitted);
+            FetchSession.Reader reader = new FetchSession.Reader(
+                    context.requester(), !request.rackId().isEmpty(), nearer, readCommitted);
             int minBytes = Math.min(request.minBytes(), maxBytes);
             boolean waits = minBytes > 0 && opened.session().size() > 0;
             return waiting.run(

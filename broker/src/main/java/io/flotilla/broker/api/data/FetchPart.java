@@ -23,7 +23,8 @@ import java.util.function.Function;
  * One partition of a fetch under way: what is wanted, and what has been found so far. Used by its {@link Fetch} only.
  *
  * <p>Any replica serves what it knows to be committed. A follower may know less than the consumer does, of offsets and of
- * leader epochs; the consumer then waits for it to catch up, and is sent back to the leader only when it does not.
+ * leader epochs; the consumer then waits for it to catch up, and is sent back to the leader when it does not, or when the leader
+ * says so.
  */
 final class FetchPart {
     private static final short FIRST_VERSION_WITH_STORAGE_ERROR = 6;
@@ -37,6 +38,7 @@ final class FetchPart {
 
     private final Partitions.Found found;
     private final boolean readCommitted;
+    private final boolean hasRack;
     private final NodeSet nearer;
     private ErrorCode error = ErrorCode.NONE;
     /** The high watermark that was looked at; what is committed past it is news. */
@@ -72,6 +74,7 @@ final class FetchPart {
         this.wanted = wanted;
         this.found = found;
         this.readCommitted = reader.readCommitted();
+        this.hasRack = reader.hasRack();
         this.nearer = reader.nearer();
     }
 
@@ -102,6 +105,9 @@ final class FetchPart {
             behind = true;
         } else if (epoch != ErrorCode.NONE) {
             error = epoch;
+        } else if (replica.redirectsConsumers() && (hasRack || offset() >= readableEnd)) {
+            // Without a rack, the client may have chosen this very replica, and gets what it has.
+            error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
         } else if (offset() < replica.logStartOffset() || offset() > highWatermark && knowsTheEnd) {
             error = ErrorCode.OFFSET_OUT_OF_RANGE;
         } else {
@@ -240,7 +246,7 @@ final class FetchPart {
             }
         }
         if (!nearer.isEmpty() && replica.isLeading()) {
-            readFrom = NearestReplica.choose(replica, nearer, offset());
+            readFrom = replica.reads().chooseFollower(nearer);
             if (readFrom != NearestReplica.LEADER) {
                 return nothing();
             }
@@ -346,6 +352,20 @@ final class FetchPart {
 
     // ---- the answer
 
+    /**
+     * Also names the leader beside an error that should send the consumer there. Old releases of librdkafka, which send no leader epoch,
+     * leave a follower only for another preferred replica.
+     */
+    private int preferredReadReplica(Partitions partitions) {
+        boolean sendsBack = error == ErrorCode.NOT_LEADER_OR_FOLLOWER || error == ErrorCode.KAFKA_STORAGE_ERROR;
+        if (!sendsBack || !hasRack || wanted.request.currentLeaderEpoch() >= 0) {
+            return readFrom;
+        }
+        Leader leader = partitions.leader(found.id());
+        boolean isElsewhere = found.replica() == null || !found.replica().isElected();
+        return leader != null && isElsewhere ? leader.brokerId() : NearestReplica.LEADER;
+    }
+
     /** The answer in a version of the response. */
     FetchResponse.Partition answer(Partitions partitions, short version) {
         if (storeFailed && !isUrgent() && !records.isReadable()) {
@@ -359,7 +379,7 @@ final class FetchPart {
                 .partitionIndex(wanted.key.partition())
                 .errorCode(error.code())
                 .highWatermark(-1)
-                .preferredReadReplica(readFrom)
+                .preferredReadReplica(preferredReadReplica(partitions))
                 .records(records);
         if (error == ErrorCode.NONE || error == ErrorCode.OFFSET_OUT_OF_RANGE) {
             long stable = found.replica().lastStableOffset();

@@ -2,16 +2,11 @@ package io.flotilla.broker.api.data;
 
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.log.LogOffsets;
-import io.flotilla.raft.core.PeerStatus;
-import io.flotilla.raft.core.ReplicationState;
 import io.flotilla.raft.quorum.NodeSet;
 
 /**
- * Chooses the replica that a consumer should rather read from (KIP-392), by the rule of Kafka's RackAwareReplicaSelector: one
- * in the consumer's rack, the leader if it is there itself, else the one that has most of the log. A replica must be on a
- * living broker, keep up with the leader, and hold the offset asked for. Immutable.
+ * Finds the brokers that a consumer should rather read from (KIP-392), by the rule of Kafka's RackAwareReplicaSelector: those in the
+ * consumer's rack, unless the leader is there itself. Each partition's leader then chooses one whose replica qualifies. Immutable.
  */
 public final class NearestReplica {
     /** Nobody is nearer than the leader. */
@@ -44,26 +39,5 @@ public final class NearestReplica {
             }
         }
         return nearer;
-    }
-
-    /**
-     * The broker to read from instead, or {@link #LEADER}. On the leader's loop.
-     *
-     * @param nearer brokers in the consumer's rack
-     */
-    static int choose(ReplicaView leader, NodeSet nearer, long offset) {
-        LogOffsets log = leader.offsets();
-        PeerStatus best = null;
-        for (PeerStatus peer : leader.quorum().status().peers()) {
-            boolean suits = nearer.contains(peer.node())
-                    && peer.up()
-                    && peer.state() == ReplicationState.REPLICATE
-                    && peer.matchIndex() >= log.firstIndex() - 1
-                    && log.offsetAfter(peer.matchIndex()) >= offset;
-            if (suits && (best == null || peer.matchIndex() > best.matchIndex())) {
-                best = peer;
-            }
-        }
-        return best == null ? LEADER : best.node();
     }
 }

@@ -86,8 +86,8 @@ public final class BrokerProperties {
             .oneOf("replica.selector.class", RACK_AWARE_SELECTOR, LEADER_SELECTOR)
             .reading("", LEADER_SELECTOR)
             .byDefault(RACK_AWARE_SELECTOR)
-            .doc("Which replica consumers are told to read from: with the first the one in the consumer's rack that has"
-                    + " most of the log, with the second always the leader. The names are those of KIP-392; no class"
+            .doc("Which replica consumers are told to read from: with the first one in the consumer's rack that is"
+                    + " in sync, with the second always the leader. The names are those of KIP-392; no class"
                     + " is loaded. Without a value Kafka means the leader.");
 
     public static final Property<Boolean> FEATURE_AUTO_UPGRADE = OPERATION

@@ -150,15 +150,82 @@ class NearestReplicaTest {
     }
 
     @Test
-    void nobodyIsSentToAReplicaThatLacksTheOffset() {
+    void aConsumerAtTheEndOfABusyLogIsSentToAFollowerThatKeepsUp() {
         cluster.broker(follower).holdDisk();
         cluster.produce(leader, Batches.of("b"));
-        CompletableFuture<FetchResponse> answer = fetch(leader, request(follower, 2));
-        assertThat(answer).isNotDone();
-        cluster.loop.advance(500);
-        assertServed(only(answer));
-        cluster.broker(follower).releaseDisk();
         assertSentTo(follower, only(fetch(leader, request(follower, 2))));
+        cluster.broker(follower).releaseDisk();
+    }
+
+    @Test
+    void nobodyIsSentToAReplicaThatHasTheOffsetButLags() {
+        cluster.loseMessages(follower, true);
+        cluster.produce(leader, Batches.of("b"));
+        cluster.loop.advance(1500);
+        assertServed(only(fetch(leader, request(follower, 0))), "0:a", "1:b");
+        cluster.loseMessages(follower, false);
+        cluster.awaitEqualReplicas();
+        cluster.loop.advance(500);
+        assertSentTo(follower, only(fetch(leader, request(follower, 0))));
+    }
+
+    @Test
+    void aWaitingConsumerGetsARecordFromAnyFollowerAsSoonAsItIsCommitted() {
+        for (int node : List.of(follower, 6 - leader - follower)) {
+            for (byte isolation : new byte[] {0, 1}) {
+                long end = cluster.replica(leader).highWatermark();
+                CompletableFuture<FetchResponse> waiting =
+                        fetch(node, request(node, end).isolationLevel(isolation));
+                cluster.send(leader, Batches.of("b"));
+                assertServed(only(waiting), end + ":b");
+                cluster.awaitEqualReplicas();
+            }
+        }
+    }
+
+    @Test
+    void aFollowerThatFallsBehindSendsItsConsumersBackUntilItKeepsUp() {
+        CompletableFuture<FetchResponse> waiting =
+                fetch(follower, request(follower, 1).minBytes(10_000).maxWaitMs(60_000));
+        fallBehind();
+        assertError(only(waiting), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertError(only(fetch(follower, request(follower, 0))), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertServed(only(fetch(leader, request(follower, 1))), "1:b");
+
+        cluster.broker(follower).releaseDisk();
+        cluster.loop.advance(5000);
+        assertServed(only(fetch(leader, request(follower, 1))), "1:b");
+        cluster.loop.advance(6000);
+        assertSentTo(follower, only(fetch(leader, request(follower, 1))));
+        assertServed(only(fetch(follower, request(follower, 1))), "1:b");
+    }
+
+    @Test
+    void aFollowerNamesTheLeaderOnlyToClientsThatIgnoreItsError() {
+        assertServed(only(fetch(follower, request(follower, 0))), "0:a");
+        fallBehind();
+        assertThat(only(fetch(follower, request(follower, 0))).preferredReadReplica())
+                .isEqualTo(leader);
+        FetchRequest.Builder withEpoch = request(follower, 0)
+                .topics(List.of(from(0, cluster.replica(leader).term())));
+        assertThat(only(fetch(follower, withEpoch)).preferredReadReplica()).isEqualTo(NOBODY);
+        cluster.broker(follower).releaseDisk();
+    }
+
+    @Test
+    void aClientWithoutARackGetsWhatALaggingFollowerHasBeforeItIsSentBack() {
+        assertServed(only(fetch(follower, request(follower, 0).rackId(""))), "0:a");
+        fallBehind();
+        assertServed(only(fetch(follower, request(follower, 0).rackId(""))), "0:a", "1:b");
+        assertError(only(fetch(follower, request(follower, 2).rackId(""))), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        cluster.broker(follower).releaseDisk();
+    }
+
+    /** The follower gets the record "b", but cannot sync it. */
+    private void fallBehind() {
+        cluster.broker(follower).holdDisk();
+        cluster.produce(leader, Batches.of("b"));
+        cluster.loop.advance(2500);
     }
 
     @Test
@@ -232,6 +299,7 @@ class NearestReplicaTest {
         CompletableFuture<FetchResponse> atTheEnd = fetch(follower, request(follower, 1));
         cluster.loop.advance(500);
         assertError(only(atTheEnd), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(only(atTheEnd).preferredReadReplica()).isEqualTo(leader);
         assertServed(only(fetch(follower, request(follower, 0))), "0:a");
     }
 

@@ -232,9 +232,16 @@ class ParkedPartitionTest extends FetchFixture {
         cluster.changeSettings(Map.of("follower.read", "linearizable"));
         assertThat(send(next())).isDone();
         assertThat(send(next())).isDone();
+        cluster.loseMessages(follower, true);
         cluster.produce(leader, Batches.of("a"));
+        cluster.loseMessages(follower, false);
         assertThat(cluster.replica(follower).highWatermark()).isZero();
-        assertThat(records(poll())).containsExactly("0:a");
+        CompletableFuture<FetchResponse> answer = send(next());
+        cluster.await(() -> {
+            consumer.run();
+            return answer.isDone();
+        });
+        assertThat(records(only(answer))).containsExactly("0:a");
     }
 
     @Test

@@ -1,0 +1,84 @@
+package io.flotilla.raft.host;
+
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.Role;
+import io.flotilla.raft.host.FollowerReport.Consumers;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The follower's side of {@link ReadReplicas}: whether consumers fetch here, and whether the leader wants them back. Every
+ * acknowledgement reports that, so a lost message needs no retry of its own. Used on the group's loop only.
+ */
+@NullMarked
+final class LocalConsumers {
+    /** The consumers count as gone once commits have found none for this long. An idle partition keeps them, at no cost. */
+    static final long GONE_NANOS = 5_000_000_000L;
+
+    private final RaftGroup group;
+    private final RaftCore core;
+    private final GroupListener listener;
+    private final GroupHost host;
+
+    /** {@code NONE} unless this replica follows a leader. */
+    private Consumers state = Consumers.NONE;
+
+    /** A commit has come since the last fetch, the first of them at {@link #unreadSinceNanos}. */
+    private boolean unread;
+
+    private long unreadSinceNanos;
+
+    LocalConsumers(RaftGroup group, GroupListener listener, GroupHost host) {
+        this.group = group;
+        this.core = group.core();
+        this.listener = listener;
+        this.host = host;
+    }
+
+    Consumers state() {
+        return state;
+    }
+
+    /** A consumer reads here, or waits for a commit. */
+    void fetched() {
+        unread = false;
+        if (state == Consumers.NONE && core.role() == Role.FOLLOWER && core.leaderId() != RaftCore.NO_NODE) {
+            state = Consumers.SERVED;
+            group.input(core::acknowledge);
+        }
+    }
+
+    void committed() {
+        if (state != Consumers.SERVED) {
+            return;
+        }
+        long now = host.nanoTime();
+        if (!unread) {
+            unread = true;
+            unreadSinceNanos = now;
+        } else if (now - unreadSinceNanos >= GONE_NANOS) {
+            state = Consumers.NONE;
+        }
+    }
+
+    /** Reads the payload of this term's commit notice. */
+    void noticed(ByteBuf payload) {
+        if (ReadReplicas.isOrder(payload) && core.leaderId() != RaftCore.NO_NODE) {
+            setState(ReadReplicas.ordersRedirect(payload) ? Consumers.REDIRECTED : Consumers.SERVED);
+        }
+    }
+
+    /** The role, the leader or the term has changed. */
+    void reset() {
+        setState(Consumers.NONE);
+    }
+
+    private void setState(Consumers next) {
+        boolean redirected = state == Consumers.REDIRECTED;
+        state = next;
+        unread = false;
+        if (redirected != (next == Consumers.REDIRECTED)) {
+            listener.redirectsConsumers(!redirected);
+        }
+    }
+}
