@@ -24,6 +24,8 @@
           <p class="notice ok">Every partition stays writable if you then stop this broker.</p>
         @elseif(!model.stop().obstacles().isEmpty())
           <p class="notice warn">If you stop this broker, it may not be able to return. ${String.join(". ", model.stop().obstacles())}.</p>
+        @elseif(needing.isEmpty() && !model.stop().shortfalls().isEmpty())
+          <p class="notice warn">The other brokers lack the memory to take over, so some groups or transactional ids would wait. ${String.join(". ", model.stop().shortfalls())}.</p>
         @elseif(needing.isEmpty())
           <p class="notice warn">The console could not check every partition, so stopping this broker may not be safe.</p>
         @else

@@ -9,3 +9,8 @@ response
     stored       bool     # it holds groups or transactional ids, so it stays full until they are deleted or expire
     message      string   # without a full stop; names the broker and the largest holders
     remedy       string
+    waiting      []string tag 0   # the partitions whose coordinators wait for heap, such as __consumer_offsets-7
+  loadableBytes  int64 = -1 tag 0 # the heap that it has for further coordinators. Brokers up to 0.7.0 leave it out
+  handovers      []Handover tag 1 # what other brokers would load if it stopped
+    broker       int32
+    bytes        int64

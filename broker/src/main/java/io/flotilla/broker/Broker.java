@@ -145,9 +145,9 @@ public final class Broker {
         all.add(groups);
         all.add(new StreamsGroupComponent(parts, groups));
         all.add(transactions);
-        all.add(new MemoryHealthComponent(parts, groups, transactions));
         ShareStateComponent shareState = new ShareStateComponent(parts, groups);
         all.add(shareState);
+        all.add(new MemoryHealthComponent(parts, groups, transactions, shareState));
         all.add(new ConfigComponent(parts, controller.leader(), shareState.offsets()));
         ShareComponent share = new ShareComponent(parts, shareState.store());
         all.add(share);

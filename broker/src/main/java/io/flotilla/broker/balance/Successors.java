@@ -9,11 +9,15 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.BrokerState;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Where a stopping broker's leaderships should go, so that the balancer need not move them a second time. Immutable. */
@@ -35,5 +39,19 @@ public record Successors(MetadataImage image, ConfigLayers layers, NodeSet unfit
             }
         }
         return List.copyOf(byRank.values());
+    }
+
+    /** Returns the available brokers of the best rank that has any, or else all available replicas. */
+    public Set<Integer> best(PartitionId partition, IntPredicate available) {
+        TopicInfo topic = image.topic(partition.topicId());
+        if (topic == null || !topic.hasPartition(partition.partition())) {
+            return Set.of();
+        }
+        List<Integer> replicas = topic.assignments().get(partition.partition()).target();
+        return Stream.<Collection<Integer>>concat(of(partition).stream(), Stream.of(replicas))
+                .map(brokers -> brokers.stream().filter(available::test).collect(Collectors.toSet()))
+                .filter(brokers -> !brokers.isEmpty())
+                .findFirst()
+                .orElse(Set.of());
     }
 }

@@ -2,6 +2,7 @@ package io.flotilla.broker.coordinator;
 
 import io.flotilla.broker.security.Principal;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ public final class HeapAccount {
 
     /** No entry has 0 bytes. */
     private final Map<String, Charge> charges = new HashMap<>();
+
+    /** What this account has added to the pool. Any thread may read it. */
+    private volatile long bytes;
 
     // The subject and the sender of the latest command that named both.
     private @Nullable String calledId;
@@ -92,18 +96,43 @@ public final class HeapAccount {
         if (charge.bytes == 0) {
             charges.remove(id);
         }
-        memory.add(charge.holder, growth + (long) ENTRY_BYTES * (charges.size() - idsBefore));
+        count(charge.holder, growth + (long) ENTRY_BYTES * (charges.size() - idsBefore));
     }
 
-    /** Follows {@link StateMachine#loaded}. No limit can refuse stored state, so it must not use up the reserve. */
+    long bytes() {
+        return bytes;
+    }
+
+    StateMemory memory() {
+        return memory;
+    }
+
+    /** Returns this machine's largest holders, largest first. */
+    List<Holder> largest(int count) {
+        Map<Holder, Long> sums = new HashMap<>();
+        charges.values().forEach(charge -> sums.merge(charge.holder, charge.bytes, Long::sum));
+        return sums.entrySet().stream()
+                .sorted(Map.Entry.<Holder, Long>comparingByValue().reversed())
+                .limit(count)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Follows {@link StateMachine#loaded}. Stored state loads past the limit, so it must not use up the reserve. */
     public void loaded() {
         memory.admitAll();
     }
 
     /** Frees everything, for {@link StateMachine#unloaded}. */
     public void close() {
-        charges.values().forEach(charge -> memory.add(charge.holder, -charge.bytes - ENTRY_BYTES));
+        charges.values().forEach(charge -> count(charge.holder, -charge.bytes - ENTRY_BYTES));
         charges.clear();
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the partition's loop writes.
+    private void count(Holder holder, long growth) {
+        bytes += growth;
+        memory.add(holder, growth);
     }
 
     private Holder holderOf(String id) {

@@ -29,7 +29,7 @@ final class Loader {
     private boolean reading;
     private boolean finished;
 
-    /** @param done called once on the partition's loop, with null, or with why the log's contents are unreadable */
+    /** @param done called once on the partition's loop, with null, or with why the log's contents are unreadable or do not fit */
     Loader(String name, LedPartition partition, StateMachine machine, Consumer<RuntimeException> done) {
         this.name = name;
         this.partition = partition;
@@ -92,6 +92,11 @@ final class Loader {
             return;
         } finally {
             chunk.release();
+        }
+        HeapAccount account = machine.heapAccount();
+        if (account != null && account.bytes() > 0 && account.memory().loadableBytes() < 0) {
+            finish(new HeapFullException());
+            return;
         }
         partition.loop().schedule(this::resume, 0); // a mere task would run before what the sockets have
     }

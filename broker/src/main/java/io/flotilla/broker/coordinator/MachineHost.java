@@ -28,8 +28,9 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
     private final String name;
     private final MachineFactory<S> factory;
     private final Clock clock;
+    private final HeapGuard heapGuard;
 
-    /** Written on the partition's loop; null when this replica does not lead. */
+    /** Written on the partition's loop; null when this replica does not lead, or waits for heap. */
     private volatile Tenure<S> tenure;
 
     /** How long this replica leads next time before it passes on what it cannot read. */
@@ -43,6 +44,7 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
         this.name = name;
         this.factory = factory;
         this.clock = clock;
+        this.heapGuard = new HeapGuard(name);
     }
 
     /**
@@ -50,7 +52,7 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
      * A command that throws changes nothing: it must throw before it touches the machine.
      *
      * <p>Fails with {@link NotLeaderException} when this broker does not lead, or stopped before the commit (then the
-     * command may or may not have taken effect), with {@link LoadingException} while the machine is rebuilt or overloaded, with
+     * command may or may not have taken effect), with {@link LoadingException} while the machine is rebuilt, overloaded or waits for heap, with
      * {@link BatchTooLargeException} when the records do not fit a batch, and with whatever the command threw.
      *
      * @param key such as a group's id. The commands of one key keep their order, and keys take turns
@@ -100,10 +102,23 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
         return call(current -> current.read(key, command));
     }
 
+    /** Returns the heap that the machine's account counts, or 0. */
+    public long heapBytes() {
+        Tenure<S> current = tenure;
+        HeapAccount account = current == null ? null : current.heapAccount();
+        return account == null ? 0 : account.bytes();
+    }
+
+    /** Returns null unless this replica leads and its state does not fit the heap. */
+    public HeapWait heapWait() {
+        return heapGuard.waiting();
+    }
+
     private <R> CompletableFuture<R> call(Function<Tenure<S>, CompletableFuture<R>> call) {
         Tenure<S> current = tenure;
         if (current == null) {
-            return CompletableFuture.failedFuture(new NotLeaderException("not the leader of " + name));
+            return CompletableFuture.failedFuture(
+                    heapWait() == null ? new NotLeaderException("not the leader of " + name) : waitsForHeap());
         }
         return call.apply(current);
     }
@@ -115,6 +130,7 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
 
     @Override
     public void notLeading() {
+        heapGuard.reset();
         if (tenure != null) {
             tenure.end(new NotLeaderException("no longer the leader of " + name));
             tenure = null;
@@ -129,9 +145,31 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
     }
 
     private void begin(LedPartition partition) {
-        Tenure<S> next = new Tenure<>(name, partition, factory, clock, this::reload, this::passOn);
+        heapGuard.cancel();
+        Tenure<S> next = new Tenure<>(name, partition, factory, clock, this::reload, this::passOn, this::loadEnded);
         tenure = next;
         next.load();
+    }
+
+    private void loadEnded(Tenure<S> current, boolean fits) {
+        if (!fits) {
+            awaitHeap();
+        } else if (tenure == current && current.heapAccount() != null) {
+            heapGuard.loaded(current.loop(), current.heapAccount().memory(), this::awaitHeap);
+        }
+    }
+
+    /** Drops the machine, so that nothing refers to its state while this replica waits. */
+    private void awaitHeap() {
+        Tenure<S> dropped = tenure;
+        LedPartition partition = dropped.partition();
+        heapGuard.await(dropped.loop(), dropped.heapAccount(), () -> begin(partition));
+        tenure = null;
+        dropped.end(waitsForHeap());
+    }
+
+    private LoadingException waitsForHeap() {
+        return new LoadingException(name + " waits for heap on its broker; see `flotilla cluster health`");
     }
 
     /** A machine ran ahead of a log that refused its records: only what is in the log counts. */

@@ -39,6 +39,11 @@ public interface StateMachine {
      */
     default void checkComplete(long endOffset) {}
 
+    /** The account that counts the state, or null if none does. Counted state waits while it does not fit the heap. */
+    default HeapAccount heapAccount() {
+        return null;
+    }
+
     /** Everything that was in the log when this leadership began is replayed; commands follow. Time for the first timers. */
     default void loaded() {}
 

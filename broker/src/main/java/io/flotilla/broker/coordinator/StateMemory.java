@@ -1,6 +1,8 @@
 package io.flotilla.broker.coordinator;
 
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.MemoryPool;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.Comparator;
@@ -9,13 +11,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides who may add stored state to a pool. Below the limit, everybody may. Above it lies a reserve, which closes to the largest
  * holders first: new ids may use up to half of it, and existing ids all of it. An id that only returns to an earlier size has a second
- * reserve, in the heap's headroom. Sizes are bytes. Thread-safe; callers that ask at the same time may each get the same capacity.
+ * reserve, in the heap's headroom.
+ *
+ * <p>State that is already stored loads past the limit, while the heap has {@linkplain #loadableBytes capacity}.
+ *
+ * <p>Sizes are bytes. Thread-safe; callers that ask at the same time may each get the same capacity.
  */
 @NullMarked
 public final class StateMemory {
@@ -30,6 +37,7 @@ public final class StateMemory {
 
     private final MemoryPool pool;
     private final long minReserveBytes;
+    private final LongSupplier unusedHeapBytes;
 
     // Neither map has an entry of 0 bytes.
     private final Map<Holder, Usage> holders = new ConcurrentHashMap<>();
@@ -43,8 +51,18 @@ public final class StateMemory {
 
     private volatile long lastRefusedBytes;
 
+    public StateMemory(MemoryPlan plan, Pool pool) {
+        this(plan.pool(pool), plan.sizeBytes(Pool.Area.HEAP), plan::unusedHeapBytes);
+    }
+
+    /** For a pool outside any plan, into which all stored state loads. */
     public StateMemory(MemoryPool pool, long heapBytes) {
+        this(pool, heapBytes, () -> Long.MAX_VALUE);
+    }
+
+    private StateMemory(MemoryPool pool, long heapBytes, LongSupplier unusedHeapBytes) {
         this.pool = pool;
+        this.unusedHeapBytes = unusedHeapBytes;
         this.minReserveBytes = heapBytes / HEAP_PER_RESERVE;
     }
 
@@ -64,6 +82,21 @@ public final class StateMemory {
     /** Returns whether the limit is reached, or would still stop what was recently refused. */
     public boolean isFull() {
         return !isWithinLimit(pool.isRefusing() ? lastRefusedBytes : 1);
+    }
+
+    /** Returns how much more stored state coordinators may load, or by how much they hold too much if negative. */
+    public long loadableBytes() {
+        return Math.max(pool.limitBytes() - usedBytes(), unusedHeapBytes.getAsLong());
+    }
+
+    /** Returns whether the state takes memory that the plan has for other pools, or as headroom. */
+    boolean isOverdrawn() {
+        return usedBytes() > pool.limitBytes();
+    }
+
+    /** Returns whether the heap has filled so far since a load that coordinators must drop their state. A reserve fits in between. */
+    boolean mustEvict() {
+        return loadableBytes() < -minReserveBytes;
     }
 
     /** Returns the largest holders, largest first. */

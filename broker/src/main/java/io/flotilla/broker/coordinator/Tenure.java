@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,6 +36,7 @@ final class Tenure<S extends StateMachine> {
     private final Clock clock;
     private final Consumer<Tenure<S>> onRefusedAppend;
     private final Consumer<Tenure<S>> onUnreadable;
+    private final BiConsumer<Tenure<S>, Boolean> onLoadEnded;
     private final ClientLoop loop;
     private final CommandQueue commands;
     private final LoopTimers timers;
@@ -53,6 +55,7 @@ final class Tenure<S extends StateMachine> {
     /**
      * @param onRefusedAppend told after this tenure ended because the log refused a batch while it still led
      * @param onUnreadable told after this tenure ended because the machine could not be made from the log
+     * @param onLoadEnded told whether a readable log fitted the heap; if not, it must {@link #end} this tenure
      */
     Tenure(
             String name,
@@ -60,12 +63,14 @@ final class Tenure<S extends StateMachine> {
             MachineFactory<S> factory,
             Clock clock,
             Consumer<Tenure<S>> onRefusedAppend,
-            Consumer<Tenure<S>> onUnreadable) {
+            Consumer<Tenure<S>> onUnreadable,
+            BiConsumer<Tenure<S>, Boolean> onLoadEnded) {
         this.name = name;
         this.partition = partition;
         this.clock = clock;
         this.onRefusedAppend = onRefusedAppend;
         this.onUnreadable = onUnreadable;
+        this.onLoadEnded = onLoadEnded;
         // One kind for each topic, so that busy groups take no time from transactions or the controller.
         this.loop = partition.loop().forClients(partition.id().topicId());
         this.commands = new CommandQueue(loop, clock);
@@ -77,6 +82,15 @@ final class Tenure<S extends StateMachine> {
 
     LedPartition partition() {
         return partition;
+    }
+
+    ClientLoop loop() {
+        return loop;
+    }
+
+    /** Null if no account counts the machine's state. */
+    HeapAccount heapAccount() {
+        return machine.heapAccount();
     }
 
     void load() {
@@ -194,6 +208,8 @@ final class Tenure<S extends StateMachine> {
     private void loaded(RuntimeException failure) {
         if (failure instanceof NotLeaderException lost) {
             end(lost);
+        } else if (failure instanceof HeapFullException) {
+            onLoadEnded.accept(this, false);
         } else if (failure != null) {
             LOG.error(
                     "{}: failed to load the coordinator's state; handing leadership to another broker", name, failure);
@@ -204,6 +220,7 @@ final class Tenure<S extends StateMachine> {
             partition.setLoading(false);
             machine.loaded();
             LOG.debug("{}: loaded up to offset {} in term {}", name, partition.logEndOffset(), partition.term());
+            onLoadEnded.accept(this, true);
         }
     }
 

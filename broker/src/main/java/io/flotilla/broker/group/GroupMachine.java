@@ -410,6 +410,11 @@ public final class GroupMachine implements CoordinatorMachine {
     }
 
     @Override
+    public HeapAccount heapAccount() {
+        return account;
+    }
+
+    @Override
     public void unloaded() {
         history.close();
         account.close();

@@ -4,6 +4,7 @@ import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.coordinator.BatchTooLargeException;
 import io.flotilla.broker.coordinator.CoordinatorException;
+import io.flotilla.broker.coordinator.HeapWait;
 import io.flotilla.broker.coordinator.LoadingException;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.NotLeaderException;
@@ -155,10 +156,16 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         return withHost(partition, host -> host.read(NO_KEY, command));
     }
 
-    /** Reads from every machine that is active here. Fails with COORDINATOR_LOAD_IN_PROGRESS while one is loading. */
+    /**
+     * Reads from every machine that is active here. Fails with COORDINATOR_LOAD_IN_PROGRESS while one is loading. Skips a partition that
+     * waits for heap, like one without a leader: an operator must be able to list the loaded state to delete it.
+     */
     public final <R> CompletableFuture<List<R>> readAll(Function<S, Outcome<R>> command) {
         List<CompletableFuture<Optional<R>>> parts = new ArrayList<>();
         for (Slot<S> slot : slots.values()) {
+            if (slot.host().heapWait() != null) {
+                continue;
+            }
             parts.add(slot.host()
                     .read(NO_KEY, command)
                     .thenApply(Optional::ofNullable)
@@ -211,6 +218,26 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
             createTopic();
         }
         return partitionOf(key, topic == null ? partitionsIfMissing : topic.partitions());
+    }
+
+    /** Returns the heap of each partition that has state here, in bytes. */
+    public final Map<PartitionId, Long> heapBytes() {
+        Map<PartitionId, Long> all = new LinkedHashMap<>();
+        slots.values().forEach(slot -> all.put(slot.partition(), slot.host().heapBytes()));
+        all.values().removeIf(bytes -> bytes == 0);
+        return all;
+    }
+
+    /** Returns the coordinators that wait for heap, by the name of their partition. */
+    public final Map<String, HeapWait> heapWaits() {
+        Map<String, HeapWait> all = new LinkedHashMap<>();
+        slots.forEach((number, slot) -> {
+            HeapWait wait = slot.host().heapWait();
+            if (wait != null) {
+                all.put(topicName + "-" + number, wait);
+            }
+        });
+        return all;
     }
 
     /** Makes the active machines apply a shorter expiry time at once. */

@@ -17,6 +17,12 @@ public final class MemoryPlan {
     /** More queued requests would only add latency. */
     private static final long MAX_REQUEST_BYTES = 256L << 20;
 
+    /** What the JVM and an idle broker hold outside all pools. */
+    private static final long BASE_HEAP_BYTES = 16L << 20;
+
+    /** Garbage and running requests need at least the heap divided by this. */
+    private static final int MIN_HEADROOM_DIVISOR = 6;
+
     private final long heapBytes;
     private final long directBytes;
     private final List<MemoryPool> pools;
@@ -73,6 +79,14 @@ public final class MemoryPlan {
     /** What all pools of the area hold. */
     public long usedBytes(Area area) {
         return poolsOf(area).stream().mapToLong(MemoryPool::usedBytes).sum();
+    }
+
+    /**
+     * Returns the heap that no pool holds and that the broker can do without; negative if the pools hold too much. It includes unused
+     * guarantees and part of the headroom, so whoever takes it must be able to give it back.
+     */
+    public long unusedHeapBytes() {
+        return heapBytes - heapBytes / MIN_HEADROOM_DIVISOR - BASE_HEAP_BYTES - usedBytes(Area.HEAP);
     }
 
     /** Returns one line for the log, with each pool's guaranteed size and maximum. */

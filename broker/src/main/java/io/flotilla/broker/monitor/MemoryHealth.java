@@ -56,7 +56,7 @@ public final class MemoryHealth {
                     && states.stream().noneMatch(state -> state.memory().pool().equals(pool))) {
                 String message = "Memory pool %s of broker %s was full in the last minute; its limit is %s"
                         .formatted(pool.name(), nodeId, size(pool.limitBytes()));
-                problems.add(new Problem(pool.name(), true, false, message, pool.remedy()));
+                problems.add(new Problem(pool.name(), true, false, message, pool.remedy(), List.of()));
             }
         }
         if (plan.direct().hasRunOut()) {
@@ -73,7 +73,7 @@ public final class MemoryHealth {
                                 DirectMemory.REPORTED_MINUTES,
                                 size(plan.sizeBytes(Area.DIRECT)),
                                 size(plan.usedBytes(Area.DIRECT)));
-        return new Problem("direct", true, false, message, DirectMemory.REMEDY);
+        return new Problem("direct", true, false, message, DirectMemory.REMEDY, List.of());
     }
 
     /** Logs new problems of stored state, also before any client is refused. The other pools log when they refuse. Call it on one loop. */
@@ -126,7 +126,7 @@ public final class MemoryHealth {
                         size(memory.usedBytes()),
                         size(memory.limitBytes()),
                         largest.isEmpty() ? "" : ". Largest: " + largest);
-        return Optional.of(new Problem(memory.pool().name(), full, true, message, state.remedy()));
+        return Optional.of(new Problem(memory.pool().name(), full, true, message, state.remedy(), List.of()));
     }
 
     private static Holder shown(Holder holder, Predicate<String> visible) {

@@ -273,6 +273,11 @@ public final class ShareStateMachine implements CoordinatorMachine {
     }
 
     @Override
+    public HeapAccount heapAccount() {
+        return heap;
+    }
+
+    @Override
     public void unloaded() {
         heap.close();
     }

@@ -315,6 +315,11 @@ public final class TransactionMachine implements CoordinatorMachine {
     }
 
     @Override
+    public HeapAccount heapAccount() {
+        return heap;
+    }
+
+    @Override
     public void unloaded() {
         completions.cancelAll();
         heap.close();

@@ -57,7 +57,7 @@ final class HealthCommand implements Callable<Integer> {
     @Option(
             names = "--can-stop",
             paramLabel = "ID",
-            description = "Say only whether every partition stays writable if this broker stops now.")
+            description = "Say only whether every partition and group stays available if this broker stops now.")
     private @Nullable Integer canStop;
 
     @Option(names = "--json", description = "Print JSON, with every partition concerned.")
@@ -99,12 +99,18 @@ final class HealthCommand implements Callable<Integer> {
                     "partitions",
                     check.partitions(),
                     "obstacles",
-                    check.obstacles())));
+                    check.obstacles(),
+                    "shortfalls",
+                    check.shortfalls())));
         } else if (check.safe()) {
             out().println("Broker " + broker + " can be stopped now.");
         } else if (!check.obstacles().isEmpty()) {
             out().println("Do not stop broker " + broker + " now: it may not be able to return.");
             check.obstacles().forEach(obstacle -> out().println("  " + Escapes.line(obstacle)));
+        } else if (check.partitions().isEmpty() && !check.shortfalls().isEmpty()) {
+            out().println("Do not stop broker " + broker + " now: the others lack the memory to take over.");
+            check.shortfalls().forEach(shortfall -> out().println("  " + shortfall));
+            out().println(StopCheck.SHORTFALL_ADVICE);
         } else if (check.partitions().isEmpty()) {
             out().println("Do not stop broker " + broker + " now: could not check "
                     + state.unread().get(0));

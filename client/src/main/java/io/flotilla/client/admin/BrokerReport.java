@@ -39,7 +39,7 @@ final class BrokerReport {
     final DescribeBrokerStatusResponse status;
     final List<Disk> disks;
     final List<BlockedQueue> blockedQueues;
-    final List<DescribeMemoryResponse.Problem> memoryProblems;
+    final DescribeMemoryResponse memory;
     final List<DescribeMirrorsResponse.Link> mirrors;
     final List<IcebergTable> tables;
     final List<DescribeBackupResponse.Alert> backupAlerts;
@@ -67,9 +67,8 @@ final class BrokerReport {
         blockedQueues = ask(ListBlockedQueuesRequest.builder().build())
                 .map(BlockedQueue::in)
                 .orElse(List.of());
-        memoryProblems = ask(DescribeMemoryRequest.builder().build())
-                .map(DescribeMemoryResponse::problems)
-                .orElse(List.of());
+        memory = ask(DescribeMemoryRequest.builder().build())
+                .orElse(DescribeMemoryResponse.builder().build());
         mirrors = ask(new DescribeMirrorsRequest(null, false))
                 .map(DescribeMirrorsResponse::links)
                 .orElse(List.of());

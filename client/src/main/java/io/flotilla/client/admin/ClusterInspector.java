@@ -19,6 +19,7 @@ import io.flotilla.wire.message.DescribeClusterRequest;
 import io.flotilla.wire.message.DescribeClusterResponse;
 import io.flotilla.wire.message.DescribeConfigsRequest;
 import io.flotilla.wire.message.DescribeConfigsResponse;
+import io.flotilla.wire.message.DescribeMemoryResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse;
 import io.flotilla.wire.message.DescribeReplicasResponse.Replica;
 import io.flotilla.wire.message.MetadataRequest;
@@ -105,7 +106,8 @@ public final class ClusterInspector {
                 partitions,
                 balance,
                 fromAll(report -> report.blockedQueues),
-                fromAll(report -> report.memoryProblems),
+                fromAll(report -> report.memory.problems()),
+                takeovers(),
                 fromAll(report -> report.mirrors),
                 fromAll(report -> report.tables),
                 topicRules,
@@ -212,6 +214,12 @@ public final class ClusterInspector {
 
     private static HostPort address(DescribeClusterResponse.Broker broker) {
         return new HostPort(broker.host(), broker.port());
+    }
+
+    private List<Takeover> takeovers() {
+        SortedMap<Integer, DescribeMemoryResponse> reports = new TreeMap<>();
+        answers.forEach((id, report) -> reports.put(id, report.memory));
+        return Takeover.in(reports);
     }
 
     private <T> List<T> fromAll(Function<BrokerReport, List<T>> part) {

@@ -36,6 +36,7 @@ public record ClusterState(
         Optional<Balancing.Status> balance,
         List<BlockedQueue> blockedQueues,
         List<DescribeMemoryResponse.Problem> memoryProblems,
+        List<Takeover> takeovers,
         List<DescribeMirrorsResponse.Link> mirrorReports,
         List<IcebergTable> tables,
         List<TopicRuleUse> topicRules,

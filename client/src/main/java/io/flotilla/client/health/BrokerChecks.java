@@ -114,6 +114,9 @@ final class BrokerChecks {
 
     static Stream<Finding> memory(ClusterState cluster) {
         return cluster.memoryProblems().stream().map(problem -> {
+            if (!problem.waiting().isEmpty()) {
+                return new Finding(Kind.COORDINATOR_WAITING, problem.message(), problem.waiting(), problem.remedy());
+            }
             Kind full = problem.stored() ? Kind.COORDINATOR_FULL : Kind.MEMORY_FULL;
             return new Finding(
                     problem.refusing() ? full : Kind.COORDINATOR_FILLING,

@@ -35,6 +35,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 "Put the objects back from a copy of the bucket, or give up the records with `flotilla topic trim`. "
                         + Kind.CHECK_BUCKET),
         DISK_FULL(Severity.CRITICAL, "Free space, shorten retention or add a broker."),
+        COORDINATOR_WAITING(Severity.CRITICAL, ""),
         COORDINATOR_FULL(Severity.CRITICAL, ""),
         BROKER_DOWN(Severity.WARNING, "Start it."),
         FOREIGN_BROKER(Severity.WARNING, ClusterSplit.ADVICE),

@@ -1,5 +1,6 @@
 package io.flotilla.client.health;
 
+import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.Reachability;
@@ -11,12 +12,18 @@ import java.util.stream.Stream;
 /**
  * Whether one broker can be stopped now. The answer is for one broker at a time: stopping it changes the answer for the others.
  *
- * @param safe whether every partition is known to stay writable, and nothing keeps the broker from returning
+ * @param safe whether every partition is known to stay writable, the others can load its coordinators, and nothing keeps the broker from returning
  * @param partitions those that would lose their majority or fall below {@code min.insync.replicas}; empty in an unsafe answer when the
  *     cluster could not be read completely
  * @param obstacles why the broker may not return, each a sentence without a full stop
+ * @param shortfalls which brokers lack the heap for its coordinators, each a sentence without a full stop
  */
-public record StopCheck(int broker, boolean safe, List<String> partitions, List<String> obstacles) {
+public record StopCheck(
+        int broker, boolean safe, List<String> partitions, List<String> obstacles, List<String> shortfalls) {
+    /** What an operator can do about {@link #shortfalls}. */
+    public static final String SHORTFALL_ADVICE = "Delete unused groups or let transactional ids expire first."
+            + " If you stop it anyway, for example to add heap, records go on, and what does not fit waits until it returns.";
+
     public static StopCheck of(ClusterState cluster, int broker) {
         boolean alive = cluster.brokers().stream().anyMatch(other -> other.id() == broker && other.alive());
         Map<Integer, Set<String>> full = DiskChecks.fullReplicas(cluster);
@@ -28,11 +35,24 @@ public record StopCheck(int broker, boolean safe, List<String> partitions, List<
                                 DiskChecks.restartObstacles(cluster, broker))
                         .toList()
                 : List.of();
+        List<String> shortfalls = cluster.takeovers().stream()
+                .filter(takeover -> takeover.stopping() == broker && !takeover.fits())
+                .map(takeover ->
+                        "Broker %d would load about %s of groups and transactional ids, and has %s of heap for them"
+                                .formatted(
+                                        takeover.successor(),
+                                        Amounts.bytes(takeover.neededBytes()),
+                                        Amounts.bytes(takeover.loadableBytes())))
+                .toList();
         return new StopCheck(
                 broker,
-                needing.isEmpty() && obstacles.isEmpty() && cluster.unread().isEmpty(),
+                needing.isEmpty()
+                        && obstacles.isEmpty()
+                        && shortfalls.isEmpty()
+                        && cluster.unread().isEmpty(),
                 needing,
-                obstacles);
+                obstacles,
+                shortfalls);
     }
 
     /** @param full by broker, the replicas that would leave the in-sync set with the next record */

@@ -9,6 +9,7 @@ import io.flotilla.client.admin.ClusterState.Partition;
 import io.flotilla.client.admin.ClusterState.Presence;
 import io.flotilla.client.admin.DiskForecast;
 import io.flotilla.client.admin.Reachability;
+import io.flotilla.client.admin.Takeover;
 import io.flotilla.client.health.Finding.Kind;
 import io.flotilla.client.mirror.MirrorAnswers;
 import io.flotilla.client.tables.IcebergTable;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Findings and stop checks for a cluster of four brokers, of which 1, 2 and 3 vote on the metadata. */
 class HealthTest {
     private final List<Problem> memory = new ArrayList<>();
+    private final List<Takeover> takeovers = new ArrayList<>();
     private final List<Disk> disks = new ArrayList<>();
     private final List<Replica> reports = new ArrayList<>();
     private final List<IcebergTable> tables = new ArrayList<>();
@@ -158,10 +160,27 @@ class HealthTest {
 
     @Test
     void onlyFullStoredStateIsCriticalAmongMemoryProblems() {
-        memory.add(new Problem("groups", true, true, "", ""));
-        memory.add(new Problem("fetches", true, false, "", ""));
-        memory.add(new Problem("transactional_ids", false, true, "", ""));
+        memory.add(new Problem("groups", true, true, "", "", List.of()));
+        memory.add(new Problem("fetches", true, false, "", "", List.of()));
+        memory.add(new Problem("transactional_ids", false, true, "", "", List.of()));
         assertThat(kinds()).containsExactly(Kind.COORDINATOR_FULL, Kind.MEMORY_FULL, Kind.COORDINATOR_FILLING);
+    }
+
+    @Test
+    void coordinatorsThatWaitForHeapAreCritical() {
+        memory.add(new Problem("groups", true, true, "", "", List.of("__consumer_offsets-7")));
+        assertThat(kinds()).containsExactly(Kind.COORDINATOR_WAITING);
+    }
+
+    @Test
+    void aBrokerMayNotStopIfAnotherCouldNotLoadItsCoordinators() {
+        takeovers.addAll(List.of(new Takeover(1, 2, 100, 100), new Takeover(2, 3, 101, 100)));
+        assertThat(StopCheck.of(cluster(), 1).safe()).isTrue();
+        assertThat(StopCheck.of(cluster(), 2).safe()).isFalse();
+        assertThat(StopCheck.of(cluster(), 2).shortfalls())
+                .singleElement()
+                .asString()
+                .startsWith("Broker 3 would load");
     }
 
     @Test
@@ -460,6 +479,7 @@ class HealthTest {
                 Optional.empty(),
                 List.of(),
                 memory,
+                takeovers,
                 mirrors,
                 tables,
                 List.of(),

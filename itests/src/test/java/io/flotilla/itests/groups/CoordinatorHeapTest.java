@@ -7,6 +7,7 @@ import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.testkit.FlotillaCluster;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +99,38 @@ class CoordinatorHeapTest {
             Await.until(
                     "the cluster is healthy", () -> cli.run("cluster health").exit() == 0);
         }
+    }
+
+    @Test
+    void aStoppingBrokerSpreadsItsLeadershipsOverTheOthers() throws ExecutionException, InterruptedException {
+        try (FlotillaCluster cluster = FlotillaCluster.builder()
+                        .brokers(3)
+                        .topic("t", 60)
+                        .property("auto.leader.rebalance.enable", "false")
+                        .start();
+                Admin admin = Admin.create(cluster.clientProperties())) {
+            Await.untilAsserted(() -> assertThat(admin.describeTopics(List.of("t"))
+                            .allTopicNames()
+                            .get()
+                            .get("t")
+                            .partitions())
+                    .allMatch(partition -> partition.isr().size() == 3));
+            List<Integer> before = leaders(admin);
+            cluster.stop(3);
+
+            Await.untilAsserted(() -> assertThat(leaders(admin)).containsOnly(1, 2));
+            List<Integer> after = leaders(admin);
+            int share = Collections.frequency(before, 3) / 2;
+            assertThat(Collections.frequency(after, 1) - Collections.frequency(before, 1))
+                    .isCloseTo(share, Offset.offset(share / 2));
+        }
+    }
+
+    private static List<Integer> leaders(Admin admin) throws ExecutionException, InterruptedException {
+        return admin.describeTopics(List.of("t")).allTopicNames().get().get("t").partitions().stream()
+                .map(partition ->
+                        partition.leader() == null ? -1 : partition.leader().id())
+                .toList();
     }
 
     private static KafkaFuture<Void> commit(Admin admin, String group, int timeoutMs) {

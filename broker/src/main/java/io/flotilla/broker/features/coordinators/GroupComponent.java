@@ -65,8 +65,7 @@ public final class GroupComponent implements Component {
         this.parts = parts;
         this.internalTopics = new InternalTopics(parts.metadata(), parts.topicCreator());
         this.types = groupTypes();
-        this.heap =
-                new StateMemory(parts.memory().pool(Pool.GROUPS), parts.memory().sizeBytes(Pool.Area.HEAP));
+        this.heap = new StateMemory(parts.memory(), Pool.GROUPS);
         parts.metrics()
                 .gauge(
                         "flotilla_group_coordinator_heap_bytes",

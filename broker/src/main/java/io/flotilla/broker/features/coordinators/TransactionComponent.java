@@ -123,8 +123,7 @@ public final class TransactionComponent implements Component {
     }
 
     private static StateMemory stateMemory(BrokerParts parts) {
-        StateMemory heap = new StateMemory(
-                parts.memory().pool(Pool.TRANSACTIONAL_IDS), parts.memory().sizeBytes(Pool.Area.HEAP));
+        StateMemory heap = new StateMemory(parts.memory(), Pool.TRANSACTIONAL_IDS);
         parts.metrics()
                 .gauge(
                         "flotilla_transaction_coordinator_heap_bytes",
@@ -145,6 +144,10 @@ public final class TransactionComponent implements Component {
 
     public StateMemory heap() {
         return heap;
+    }
+
+    public TransactionCoordinators coordinators() {
+        return coordinators;
     }
 
     public VerifiedAppends appends() {

@@ -1,11 +1,16 @@
 package io.flotilla.broker.features.monitoring;
 
+import io.flotilla.broker.balance.Successors;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.features.coordinators.GroupComponent;
+import io.flotilla.broker.features.coordinators.ShareStateComponent;
 import io.flotilla.broker.features.coordinators.TransactionComponent;
+import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.monitor.CoordinatorHealth;
+import io.flotilla.broker.monitor.CoordinatorHealth.Kind;
 import io.flotilla.broker.monitor.MemoryHealth;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
@@ -14,8 +19,11 @@ import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.message.DescribeMemoryRequest;
 import io.flotilla.wire.message.DescribeMemoryResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Reports full memory pools in the health check, the metrics and the log. */
@@ -28,15 +36,25 @@ public final class MemoryHealthComponent implements Component {
     private static final String IDS_REMEDY = "Reuse ids, or add heap. `flotilla cluster config set` changes"
             + " transactional.id.expiration.ms and transaction.coordinator.max.heap.bytes.";
 
+    private final BrokerParts parts;
     private final MemoryHealth health;
+    private final CoordinatorHealth coordinators;
     private final PeriodicTask check;
 
-    public MemoryHealthComponent(BrokerParts parts, GroupComponent groups, TransactionComponent transactions) {
+    public MemoryHealthComponent(
+            BrokerParts parts, GroupComponent groups, TransactionComponent transactions, ShareStateComponent shares) {
+        this.parts = parts;
         List<MemoryHealth.State> states = List.of(
                 new MemoryHealth.State("groups", TopicNames.CONSUMER_OFFSETS, groups.heap(), GROUPS_REMEDY),
                 new MemoryHealth.State(
                         "transactional ids", TopicNames.TRANSACTION_STATE, transactions.heap(), IDS_REMEDY));
         this.health = new MemoryHealth(parts.config().nodeId(), parts.view(), parts.memory(), states);
+        this.coordinators = new CoordinatorHealth(
+                parts.config().nodeId(),
+                List.of(
+                        new Kind("groups", groups.coordinators(), groups.heap(), GROUPS_REMEDY),
+                        new Kind("share groups", shares.coordinators(), groups.heap(), GROUPS_REMEDY),
+                        new Kind("transactional ids", transactions.coordinators(), transactions.heap(), IDS_REMEDY)));
         this.check = PeriodicTask.every(parts.metadataLoop(), CHECK_INTERVAL_MS, health::logChanges);
         parts.metrics()
                 .gauge(
@@ -54,8 +72,18 @@ public final class MemoryHealthComponent implements Component {
     }
 
     private DescribeMemoryResponse describe(Permissions permissions) {
+        Predicate<String> mayDescribeId = id -> permissions.has(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
+        List<DescribeMemoryResponse.Problem> problems = new ArrayList<>(coordinators.problems(mayDescribeId));
+        problems.addAll(health.problems(mayDescribeId));
+        MetadataImage image = parts.metadata().image();
+        Successors successors =
+                new Successors(image, parts.layers(image), parts.fitness().unfitBrokers());
+        IntPredicate canTakeOver =
+                broker -> broker != parts.config().nodeId() && parts.view().isAlive(broker);
         return DescribeMemoryResponse.builder()
-                .problems(health.problems(id -> permissions.has(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)))
+                .problems(problems)
+                .loadableBytes(coordinators.loadableBytes())
+                .handovers(coordinators.handovers(partition -> successors.best(partition, canTakeOver)))
                 .build();
     }
 
