@@ -24,3 +24,8 @@ response
     requestBytesPerSecond   int64      # these two are -1 unless somebody also asked in the last half minute
     responseBytesPerSecond  int64
     pushesMetrics           bool
+    racks                   []Rack tag 0  # the client.rack values in its fetches, the busiest few; empty from older releases
+      name                  string
+      crossRack             bool       # this broker is not in that rack
+      bytesPerSecond        int64      # of records, over the last 30 to 60 s
+  brokerRacks  []string tag 0          # of all registered brokers

@@ -6,7 +6,7 @@ response
   errorCode  int16
   topicId    uuid
   watchedMs  int64                # since the broker started
-  clients    []Client             # most bytes first; each sums the connections that agree in the first five fields
+  clients    []Client             # most bytes first; each sums the connections that agree in the first five fields and the rack
     writes          bool          # false for a reader
     others          bool          # the sum of the clients beyond the broker's limits; it has no names
     user            string
@@ -27,3 +27,6 @@ response
       quota         string        # such as consumer_byte_rate
       entity        string        # where the quota is set, such as "user=alice client-id=<default>"
       value         float64
+    rack            string tag 0  # a reader's client.rack; empty without one, and from older releases
+    crossRack       bool   tag 1  # the reader has a rack, and this broker is not in it
+  brokerRacks  []string tag 0     # of all registered brokers

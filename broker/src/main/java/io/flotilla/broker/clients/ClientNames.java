@@ -24,7 +24,8 @@ public record ClientNames(String user, String clientId, String address, String s
                 clip(version));
     }
 
-    static String clip(String text) {
+    /** Returns at most {@link #MAX_LENGTH} characters of a text. */
+    public static String clip(String text) {
         if (text.length() <= MAX_LENGTH) {
             return text;
         }

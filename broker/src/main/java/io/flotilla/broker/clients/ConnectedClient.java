@@ -1,6 +1,7 @@
 package io.flotilla.broker.clients;
 
 import io.flotilla.broker.security.Principal;
+import io.flotilla.wire.message.DescribeClientsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ public final class ConnectedClient {
     private @Nullable String clientId;
     private String software = "";
     private String version = "";
+    private ConnectionUsage usage = ConnectionUsage.NONE;
     private long lastRequestNanos;
     private long requests;
     private long requestBytes;
@@ -47,6 +49,16 @@ public final class ConnectedClient {
     public void setSoftware(String name, String release) {
         software = ClientNames.clip(name);
         version = ClientNames.clip(release);
+    }
+
+    /** Sets what counts the connection's produces and fetches from now on. */
+    public void setUsage(ConnectionUsage current) {
+        usage = current;
+    }
+
+    /** Returns the rack that the connection's fetches name, with their rate, or null if they name none. */
+    public DescribeClientsResponse.@Nullable Rack rack(long nowNanos) {
+        return usage.describeRack(nowNanos);
     }
 
     public ClientNames names() {

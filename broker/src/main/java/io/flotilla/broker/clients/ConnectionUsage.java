@@ -4,8 +4,10 @@ import io.flotilla.broker.quota.QuotaPause;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.ToolClientIds;
+import io.flotilla.wire.message.DescribeClientsResponse;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +28,16 @@ public final class ConnectionUsage {
     private final String address;
 
     /** Null until the first count, and after the counters have moved to the history. */
-    private @Nullable CounterTable table;
+    private volatile @Nullable CounterTable table;
 
     /** Requests that have started and have no response yet. They count also if the connection closes meanwhile. */
     private int running;
+
+    /** The {@code client.rack} of every read in {@link #table}, clipped; empty without one. */
+    private String rack = "";
+
+    /** The metric for {@link #rack}. Null until the first Fetch, so a share consumer, which cannot use a rack, does not count. */
+    private @Nullable LongConsumer rackBytes;
 
     private boolean retired;
     private UserTraffic.@Nullable Totals totals;
@@ -95,12 +103,28 @@ public final class ConnectionUsage {
         }
     }
 
+    /** Notes the rack that a Fetch names, before its reads are counted. It is empty if the consumer has none. */
+    public void fetchesFrom(String clientRack) {
+        String clipped = ClientNames.clip(clientRack);
+        if (broker == null || (rackBytes != null && rack.equals(clipped))) {
+            return;
+        }
+        if (!rack.equals(clipped)) {
+            fold(broker);
+            rack = clipped;
+        }
+        rackBytes = broker.racks().counterOf(clipped);
+    }
+
     /** Counts a read, also one that found no records. */
     public void read(UUID topicId, int bytes, long nowNanos) {
         if (broker != null) {
             counters(broker, topicId, false, nowNanos).transferred(bytes, nowNanos);
             if (totals != null && bytes > 0) {
                 totals.fetched().add(bytes);
+            }
+            if (rackBytes != null && bytes > 0) {
+                rackBytes.accept(bytes);
             }
         }
     }
@@ -137,7 +161,7 @@ public final class ConnectionUsage {
 
     private void fold(TopicUsage all) {
         if (table != null) {
-            all.fold(table);
+            all.fold(table, rack);
             table = null;
         }
     }
@@ -145,6 +169,26 @@ public final class ConnectionUsage {
     @Nullable
     QuotaPause pause(boolean writes) {
         return writes ? writerPause : readerPause;
+    }
+
+    String rack() {
+        return rack;
+    }
+
+    /** Returns the connection's rack with its reads of all topics, or null if it has no rack. For any thread. */
+    DescribeClientsResponse.@Nullable Rack describeRack(long nowNanos) {
+        String name = rack;
+        CounterTable counted = table;
+        if (broker == null || name.isEmpty()) {
+            return null;
+        }
+        long bytesPerSecond = counted == null
+                ? 0
+                : counted.all().stream()
+                        .filter(counters -> !counters.writes)
+                        .mapToLong(counters -> counters.bytesPerSecond(nowNanos))
+                        .sum();
+        return new DescribeClientsResponse.Rack(name, broker.racks().crosses(name), bytesPerSecond);
     }
 
     boolean isConnected() {

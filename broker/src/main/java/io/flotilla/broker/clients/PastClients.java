@@ -35,9 +35,8 @@ final class PastClients {
     /** The number of entries in {@link #topics}. */
     private int size;
 
-    void add(ClientNames names, UsageCounters counters, long nowNanos) {
+    void add(TopicClient client, UsageCounters counters, long nowNanos) {
         Map<TopicClient, UsageCounters> clients = topics.computeIfAbsent(counters.topicId, id -> new LinkedHashMap<>());
-        TopicClient client = new TopicClient(counters.writes, names);
         UsageCounters earlier = clients.remove(client);
         clients.put(client, counters);
         if (earlier != null) {

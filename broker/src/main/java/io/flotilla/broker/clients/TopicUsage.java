@@ -28,6 +28,7 @@ public final class TopicUsage {
     private final long startedNanos;
     private final Predicate<UUID> topicExists;
     private final UserTraffic users;
+    private final RackTraffic racks;
     private final AtomicInteger openCounters = new AtomicInteger();
 
     /** Runs everything that uses the two fields below, so that an answer finds each counter in exactly one of them. */
@@ -37,15 +38,20 @@ public final class TopicUsage {
     private final PastClients past = new PastClients();
 
     /** @param topicExists called on any thread; it turns false before {@link #forget} is called */
-    public TopicUsage(Clock clock, Predicate<UUID> topicExists, UserTraffic users) {
+    public TopicUsage(Clock clock, Predicate<UUID> topicExists, UserTraffic users, RackTraffic racks) {
         this.clock = clock;
         this.startedNanos = clock.nanoTime();
         this.topicExists = topicExists;
         this.users = users;
+        this.racks = racks;
     }
 
     public UserTraffic users() {
         return users;
+    }
+
+    public RackTraffic racks() {
+        return racks;
     }
 
     /** Frees the history of a deleted topic. */
@@ -53,8 +59,12 @@ public final class TopicUsage {
         serial.execute(() -> past.remove(topicId));
     }
 
-    /** Lists a topic's clients. It visits every connection that has produced or fetched, and may wait: call it off the event loops. */
-    public DescribeTopicUsageResponse describe(UUID topicId) {
+    /**
+     * Lists a topic's clients. It visits every connection that has produced or fetched, and may wait: call it off the event loops.
+     *
+     * @param brokerRacks for the response
+     */
+    public DescribeTopicUsageResponse describe(UUID topicId, List<String> brokerRacks) {
         Map<TopicClient, UsageCounters> sums =
                 CompletableFuture.supplyAsync(() -> collect(topicId), serial).join();
         List<Map.Entry<TopicClient, UsageCounters>> beyondLimit = sums.entrySet().stream()
@@ -70,9 +80,10 @@ public final class TopicUsage {
         long now = clock.nanoTime();
         return DescribeTopicUsageResponse.builder()
                 .topicId(topicId)
+                .brokerRacks(brokerRacks)
                 .watchedMs(TimeUnit.NANOSECONDS.toMillis(now - startedNanos))
                 .clients(sums.entrySet().stream()
-                        .map(sum -> sum.getValue().describe(sum.getKey().names(), now))
+                        .map(sum -> sum.getValue().describe(sum.getKey(), racks, now))
                         .sorted(Comparator.comparingLong(client -> -client.bytes()))
                         .toList())
                 .build();
@@ -85,7 +96,8 @@ public final class TopicUsage {
             for (boolean writes : List.of(true, false)) {
                 UsageCounters counters = table.find(topicId, writes);
                 if (counters != null) {
-                    UsageCounters sum = sum(sums, new TopicClient(writes, connection.names()), counters);
+                    UsageCounters sum =
+                            sum(sums, new TopicClient(writes, connection.names(), connection.rack()), counters);
                     sum.paused(connection.pause(writes));
                     sum.connected |= connection.isConnected();
                 }
@@ -114,7 +126,7 @@ public final class TopicUsage {
     }
 
     /** Moves a table's counters to the history. The caller must not use them any more. */
-    void fold(CounterTable table) {
+    void fold(CounterTable table, String rack) {
         openCounters.addAndGet(-table.size());
         serial.execute(() -> {
             ConnectionUsage connection = Objects.requireNonNull(open.remove(table));
@@ -123,7 +135,7 @@ public final class TopicUsage {
             for (UsageCounters counters : table.all()) {
                 if (topicExists.test(counters.topicId)) {
                     counters.paused(connection.pause(counters.writes));
-                    past.add(names, counters, now);
+                    past.add(new TopicClient(counters.writes, names, rack), counters, now);
                 }
             }
         });

@@ -137,18 +137,20 @@ final class UsageCounters {
         return Math.log1p(connections + seconds) / (1 + idleNanos(nowNanos) / DAY_NANOS);
     }
 
-    private long bytesPerSecond(long nowNanos) {
+    long bytesPerSecond(long nowNanos) {
         long window = window(nowNanos);
         long coveredNanos = Math.min(WINDOW_NANOS + Math.floorMod(nowNanos, WINDOW_NANOS), nowNanos - firstNanos);
         double recent = (double) (bytesIn(window) + bytesIn(window - 1));
         return (long) Math.ceil(recent * SECOND_NANOS / Math.max(SECOND_NANOS, coveredNanos));
     }
 
-    /** @param names null for the sum of other clients */
-    DescribeTopicUsageResponse.Client describe(@Nullable ClientNames names, long nowNanos) {
+    DescribeTopicUsageResponse.Client describe(TopicClient who, RackTraffic racks, long nowNanos) {
+        ClientNames names = who.names();
         var client = DescribeTopicUsageResponse.Client.builder()
                 .writes(writes)
                 .others(names == null)
+                .rack(who.rack())
+                .crossRack(racks.crosses(who.rack()))
                 .connected(connected)
                 .bytes(bytes)
                 .bytesPerSecond(bytesPerSecond(nowNanos))

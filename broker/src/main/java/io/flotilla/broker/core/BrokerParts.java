@@ -1,5 +1,6 @@
 package io.flotilla.broker.core;
 
+import io.flotilla.broker.clients.RackTraffic;
 import io.flotilla.broker.clients.TopicUsage;
 import io.flotilla.broker.clients.UserTraffic;
 import io.flotilla.broker.clock.ClusterClock;
@@ -224,7 +225,8 @@ public final class BrokerParts {
         this.usage = new TopicUsage(
                 environment.clock(),
                 topicId -> metadata.image().topic(topicId) != null,
-                new UserTraffic(config.get(MetricsProperties.MAX_USERS)));
+                new UserTraffic(config.get(MetricsProperties.MAX_USERS)),
+                new RackTraffic(config.get(BrokerProperties.BROKER_RACK), metrics));
         this.fitness = new Fitness(nodeId, shards, leaders, this::members);
         this.authorization = new AuthorizationComponent(config, environment, metrics, metadata, incarnation);
         this.controller = new ControllerClient(nodeId, this::knownBrokers, leaders, peers, loop, this::handlers);

@@ -238,6 +238,7 @@ final class KafkaConnection implements ConnectionHandler {
         if (exchange.isProduce() || exchange.isFetch()) {
             usage = usage.started(dispatcher.usage(), principal, header.clientId(), clientAddress);
             exchange.countIn(usage);
+            client.setUsage(usage);
             if (closed) {
                 usage.retire();
             }

@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -56,6 +57,14 @@ public final class Metrics {
             byApi("flotilla_request_bytes", "Bytes received in requests, by API");
     private final io.prometheus.metrics.core.metrics.Counter responseBytes =
             byApi("flotilla_response_bytes", "Bytes sent in responses, by API");
+    private final io.prometheus.metrics.core.metrics.Counter rackFetchedBytes =
+            io.prometheus.metrics.core.metrics.Counter.builder()
+                    .name("flotilla_rack_fetched_bytes")
+                    .help(
+                            "Bytes of records that consumers fetched within their rack, across racks, or without a client.rack")
+                    .labelNames("locality")
+                    .withoutExemplars()
+                    .register(registry);
 
     private final Histogram commitSeconds =
             histogram("flotilla_commit_seconds", "Time from a leader's append of a batch to its commit");
@@ -198,6 +207,11 @@ public final class Metrics {
     /** Starts the measurements that a scrape cannot make itself, and completes when they are done. */
     public CompletableFuture<Void> refresh() {
         return series.refresh();
+    }
+
+    /** Returns what counts the bytes that consumers fetch with one locality. Counting takes no lock. */
+    public LongConsumer rackFetchedBytes(String locality) {
+        return rackFetchedBytes.labelValues(locality)::inc;
     }
 
     /** Writes the current values in the Prometheus text format. */

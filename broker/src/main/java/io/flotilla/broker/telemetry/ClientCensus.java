@@ -9,6 +9,7 @@ import io.flotilla.broker.telemetry.store.PushedMetrics;
 import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeClientsResponse;
 import io.flotilla.wire.message.DescribeClientsResponse.Client;
+import io.flotilla.wire.message.DescribeClientsResponse.Rack;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Sums connections into clients. Rates come from an earlier census, so nothing runs while nobody asks. For one thread. */
 public final class ClientCensus {
     static final int MAX_CLIENTS = 2_000;
+    static final int MAX_RACKS = 8;
 
     private static final long MIN_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -54,6 +56,7 @@ public final class ClientCensus {
         long responseBytes;
         long recentRequestBytes;
         long recentResponseBytes;
+        final Map<String, Rack> racks = new LinkedHashMap<>();
 
         void add(ConnectedClient connection, Traffic now, Traffic before, long nowNanos) {
             connections++;
@@ -64,6 +67,20 @@ public final class ClientCensus {
             responseBytes += now.responseBytes();
             recentRequestBytes += now.requestBytes() - before.requestBytes();
             recentResponseBytes += now.responseBytes() - before.responseBytes();
+            Rack rack = connection.rack(nowNanos);
+            if (rack != null) {
+                racks.merge(
+                        rack.name(),
+                        rack,
+                        (a, b) -> new Rack(a.name(), a.crossRack(), a.bytesPerSecond() + b.bytesPerSecond()));
+            }
+        }
+
+        List<Rack> busiestRacks() {
+            return racks.values().stream()
+                    .sorted(Comparator.comparingLong(rack -> -rack.bytesPerSecond()))
+                    .limit(MAX_RACKS)
+                    .toList();
         }
     }
 
@@ -72,7 +89,7 @@ public final class ClientCensus {
         this.clock = clock;
     }
 
-    DescribeClientsResponse take(ConnectedClients clients, DescribeClientsRequest request) {
+    DescribeClientsResponse take(ConnectedClients clients, List<String> brokerRacks, DescribeClientsRequest request) {
         Reading now = new Reading(clock.nanoTime(), new HashMap<>());
         if (later == null || now.nanos() - later.nanos() >= MIN_WINDOW_NANOS) {
             earlier = later;
@@ -102,6 +119,7 @@ public final class ClientCensus {
         return DescribeClientsResponse.builder()
                 .omitted(sums.size() - listed.size())
                 .clients(listed)
+                .brokerRacks(brokerRacks)
                 .build();
     }
 
@@ -121,6 +139,7 @@ public final class ClientCensus {
                 .requestBytesPerSecond(rate(sum.recentRequestBytes, windowNanos))
                 .responseBytesPerSecond(rate(sum.recentResponseBytes, windowNanos))
                 .pushesMetrics(pushesMetrics)
+                .racks(sum.busiestRacks())
                 .build();
     }
 

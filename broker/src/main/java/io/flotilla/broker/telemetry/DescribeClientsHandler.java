@@ -2,6 +2,7 @@ package io.flotilla.broker.telemetry;
 
 import io.flotilla.broker.clients.ConnectedClients;
 import io.flotilla.broker.env.FairWorkers;
+import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
@@ -15,12 +16,15 @@ import java.util.function.Supplier;
 public final class DescribeClientsHandler implements Handler<DescribeClientsRequest, DescribeClientsResponse> {
     private final ClientCensus census;
     private final Supplier<ConnectedClients> clients;
+    private final MetadataCache metadata;
     private final FairWorkers worker;
 
     /** @param worker runs one task at a time */
-    public DescribeClientsHandler(ClientCensus census, Supplier<ConnectedClients> clients, FairWorkers worker) {
+    public DescribeClientsHandler(
+            ClientCensus census, Supplier<ConnectedClients> clients, MetadataCache metadata, FairWorkers worker) {
         this.census = census;
         this.clients = clients;
+        this.metadata = metadata;
         this.worker = worker;
     }
 
@@ -31,6 +35,9 @@ public final class DescribeClientsHandler implements Handler<DescribeClientsRequ
 
     @Override
     public CompletableFuture<DescribeClientsResponse> handle(RequestContext context, DescribeClientsRequest request) {
-        return Turns.take(worker, context.principal().name(), () -> census.take(clients.get(), request));
+        return Turns.take(
+                worker,
+                context.principal().name(),
+                () -> census.take(clients.get(), BrokerRacks.of(metadata.image()), request));
     }
 }

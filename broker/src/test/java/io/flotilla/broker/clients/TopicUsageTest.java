@@ -2,12 +2,14 @@ package io.flotilla.broker.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.frame.ToolClientIds;
+import io.flotilla.wire.message.DescribeClientsResponse.Rack;
 import io.flotilla.wire.message.DescribeTopicUsageResponse.Client;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,7 +32,9 @@ class TopicUsageTest implements Clock {
     /** Negative, as the monotonic clock may be. */
     private long now = -Duration.ofSeconds(100).toNanos();
 
-    private final TopicUsage usage = new TopicUsage(this, id -> !deleted.contains(id), new UserTraffic(MAX_USERS));
+    private final Metrics metrics = new Metrics();
+    private final TopicUsage usage = new TopicUsage(
+            this, id -> !deleted.contains(id), new UserTraffic(MAX_USERS), new RackTraffic("here", metrics));
 
     @Override
     public long nanoTime() {
@@ -224,6 +228,63 @@ class TopicUsageTest implements Clock {
         assertThat(series(off)).isEmpty();
     }
 
+    @Test
+    void countsFetchedBytesByTheConsumersRack() throws IOException {
+        fetchOnce("here", 1);
+        fetchOnce("there", 20);
+        fetchOnce("", 300);
+        ConnectionUsage shareConsumer = start("alice", "worker");
+        shareConsumer.read(ORDERS, 4_000, now);
+
+        var text = new ByteArrayOutputStream();
+        metrics.write(text);
+        assertThat(text.toString(UTF_8).lines())
+                .contains(
+                        "flotilla_rack_fetched_bytes_total{locality=\"same_rack\"} 1.0",
+                        "flotilla_rack_fetched_bytes_total{locality=\"cross_rack\"} 20.0",
+                        "flotilla_rack_fetched_bytes_total{locality=\"no_rack\"} 300.0");
+    }
+
+    @Test
+    void keepsTheRacksOfOneClientApartAndClipsThem() {
+        fetchOnce("x".repeat(30_000), 300);
+        ConnectionUsage connection = start("alice", "app");
+        connection.fetchesFrom("there");
+        connection.read(ORDERS, 20, now);
+        connection.fetchesFrom("here");
+        connection.read(ORDERS, 2, now);
+        connection.wrote(ORDERS, 1, 1, now);
+
+        assertThat(clients(ORDERS))
+                .extracting(Client::rack, Client::crossRack, Client::bytes)
+                .containsExactly(
+                        tuple("x".repeat(ClientNames.MAX_LENGTH), true, 300L),
+                        tuple("there", true, 20L),
+                        tuple("here", false, 2L),
+                        tuple("", false, 1L));
+    }
+
+    @Test
+    void aConnectionsReadsAcrossRacksFadeWithinAMinute() {
+        ConnectionUsage connection = start("alice", "app");
+        connection.fetchesFrom("there");
+        connection.read(ORDERS, 100, now);
+        connection.read(PAYROLL, 20, now);
+        connection.wrote(ORDERS, 3, 1, now);
+        assertThat(connection.describeRack(now)).isEqualTo(new Rack("there", true, 120));
+
+        pass(Duration.ofSeconds(60));
+        assertThat(connection.describeRack(now)).isEqualTo(new Rack("there", true, 0));
+    }
+
+    private void fetchOnce(String rack, int bytes) {
+        ConnectionUsage connection = start("alice", "app");
+        connection.fetchesFrom(rack);
+        connection.read(ORDERS, bytes, now);
+        connection.finished();
+        connection.retire();
+    }
+
     private static List<String> series(UserTraffic users) throws IOException {
         Metrics metrics = new Metrics();
         metrics.series(List.of(users), 10_000);
@@ -251,6 +312,6 @@ class TopicUsageTest implements Clock {
     }
 
     private List<Client> clients(UUID topic) {
-        return usage.describe(topic).clients();
+        return usage.describe(topic, List.of()).clients();
     }
 }

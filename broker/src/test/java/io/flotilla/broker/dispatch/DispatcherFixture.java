@@ -1,6 +1,7 @@
 package io.flotilla.broker.dispatch;
 
 import io.flotilla.broker.api.security.SaslHandshakeHandler;
+import io.flotilla.broker.clients.RackTraffic;
 import io.flotilla.broker.clients.TopicUsage;
 import io.flotilla.broker.clients.UserTraffic;
 import io.flotilla.broker.coordinator.TestLoop;
@@ -132,7 +133,7 @@ public abstract class DispatcherFixture {
                 limits,
                 forwarder,
                 new Quotas(QuotaWindows.DEFAULT, clock, metrics),
-                new TopicUsage(clock, topicId -> true, new UserTraffic(0)),
+                new TopicUsage(clock, topicId -> true, new UserTraffic(0), new RackTraffic(null, new Metrics())),
                 null,
                 largeRequestLoop,
                 clock,

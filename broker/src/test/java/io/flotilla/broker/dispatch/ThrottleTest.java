@@ -4,11 +4,13 @@ import static io.flotilla.broker.quota.QuotaEntity.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.flotilla.broker.clients.RackTraffic;
 import io.flotilla.broker.clients.TopicUsage;
 import io.flotilla.broker.clients.UserTraffic;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.TestQuotas;
@@ -70,7 +72,8 @@ class ThrottleTest {
     private int batchBytes = 10_000;
     private long fetchNanos;
 
-    private final TopicUsage usage = new TopicUsage(clock, topicId -> true, new UserTraffic(0));
+    private final TopicUsage usage =
+            new TopicUsage(clock, topicId -> true, new UserTraffic(0), new RackTraffic(null, new Metrics()));
     private final Dispatcher dispatcher = new Dispatcher(
             new HandlerTable(
                     List.of(

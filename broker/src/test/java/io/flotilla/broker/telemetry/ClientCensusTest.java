@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.flotilla.wire.message.DescribeClientsRequest;
 import io.flotilla.wire.message.DescribeClientsResponse;
 import io.flotilla.wire.message.DescribeClientsResponse.Client;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ class ClientCensusTest {
     private final ClientCensus census = new ClientCensus(broker.telemetry.store(), broker.loop);
 
     private DescribeClientsResponse take(String search) {
-        return census.take(broker.connections, new DescribeClientsRequest(search, null));
+        return census.take(broker.connections, List.of(), new DescribeClientsRequest(search, null));
     }
 
     @Test
@@ -62,7 +63,7 @@ class ClientCensusTest {
         assertThat(take("aPP-1234").clients()).extracting(Client::clientId).containsExactly("App-1234");
         DescribeClientsRequest one =
                 new DescribeClientsRequest("", new DescribeClientsRequest.Names("alice", "App-1", "10.0.0.7"));
-        assertThat(census.take(broker.connections, one).clients())
+        assertThat(census.take(broker.connections, List.of(), one).clients())
                 .extracting(Client::clientId)
                 .containsExactly("App-1");
     }

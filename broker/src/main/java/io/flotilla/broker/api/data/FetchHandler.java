@@ -63,6 +63,7 @@ public final class FetchHandler implements Handler<FetchRequest, FetchResponse> 
         if (request.replicaId() >= 0 || request.replicaState().replicaId() >= 0) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "replicas are replicated by Raft, not by Fetch");
         }
+        context.usage().fetchesFrom(request.rackId());
         boolean readCommitted = IsolationLevel.isReadCommitted(request.isolationLevel());
         FetchSessions.Opened found = sessions.open(
                 request,

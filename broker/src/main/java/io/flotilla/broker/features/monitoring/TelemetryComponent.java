@@ -55,7 +55,8 @@ public final class TelemetryComponent implements Component {
                 new GetTelemetrySubscriptionsHandler(
                         telemetry, parts.environment().random()),
                 new PushTelemetryHandler(telemetry),
-                new DescribeClientsHandler(new ClientCensus(telemetry.store(), clock), clients, describing),
+                new DescribeClientsHandler(
+                        new ClientCensus(telemetry.store(), clock), clients, parts.metadata(), describing),
                 new DescribeTopicUsageHandler(parts.usage(), parts.metadata(), describing),
                 new DescribeClientMetricsHandler(telemetry.store(), describing, clock));
     }

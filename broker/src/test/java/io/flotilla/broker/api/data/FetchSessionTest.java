@@ -4,12 +4,14 @@ import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.api.data.FetchSessions.Opened;
+import io.flotilla.broker.clients.RackTraffic;
 import io.flotilla.broker.clients.TopicUsage;
 import io.flotilla.broker.clients.UserTraffic;
 import io.flotilla.broker.memory.FullPools;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.quota.QuotaEntity;
 import io.flotilla.broker.quota.QuotaKey;
 import io.flotilla.broker.quota.Quotas;
@@ -136,7 +138,8 @@ class FetchSessionTest {
 
     @Test
     void aConsumerOfParkedPartitionsStaysTheirReader() {
-        TopicUsage usage = new TopicUsage(cluster.loop, topicId -> true, new UserTraffic(0));
+        TopicUsage usage =
+                new TopicUsage(cluster.loop, topicId -> true, new UserTraffic(0), new RackTraffic(null, new Metrics()));
         client.countIn(usage);
         int session = newSession();
         for (int epoch = 1; epoch <= 20; epoch++) {
@@ -144,7 +147,7 @@ class FetchSessionTest {
             assertThat(partitions(fetch(request(session, epoch)))).isEmpty();
         }
 
-        assertThat(usage.describe(TestCluster.topicId(TWO)).clients())
+        assertThat(usage.describe(TestCluster.topicId(TWO), List.of()).clients())
                 .singleElement()
                 .satisfies(reader -> assertThat(reader.idleMs()).isLessThan(5_000));
     }
