@@ -1,4 +1,5 @@
 @import io.flotilla.client.clients.Client
+@import io.flotilla.client.topics.ConsumerRack
 @import io.flotilla.console.clients.ClientPages
 @import io.flotilla.console.web.*
 @param Visit visit
@@ -15,6 +16,9 @@
   </form>
   <div class="stack" id="client" data-live="5000">
     @if(model.metrics().truncated())<p class="notice info">The client has more series than this page can show. Find all of them at /metrics.</p>@endif
+    @for(ConsumerRack rack : model.racks())
+      @if(rack.problem().isPresent())<p class="notice warn wrap">This client ${rack.problem().get()}.</p>@endif
+    @endfor
     <section class="card">
       <header><h2>Connections</h2></header>
       @if(model.connections().isEmpty())
@@ -22,13 +26,14 @@
       @else
         <div class="table"><table class="cards">
           <thead><tr>
-            <th>Broker</th><th>Software</th><th class="num">Requests</th><th class="num">Connections</th><th class="num">Sends</th><th class="num">Receives</th>
+            <th>Broker</th><th>Software</th>@if(!model.racks().isEmpty())<th>Client's rack</th>@endif<th class="num">Requests</th><th class="num">Connections</th><th class="num">Sends</th><th class="num">Receives</th>
           </tr></thead>
           <tbody>
           @for(Client client : model.connections())
             <tr>
               <td><a href="${Links.broker(client.brokers().get(0))}">Broker ${client.brokers().get(0)}</a></td>
               <td data-label="Software" class="wrap">${ClientPages.software(client.names())}</td>
+              @if(!model.racks().isEmpty())<td data-label="Client's rack" class="wrap">${ClientPages.racks(client)}</td>@endif
               <td data-label="Requests" class="num">${Formats.number(client.requests())}<small>last ${ClientPages.duration(client.idleMs())} ago</small></td>
               @template.clients.traffic(client = client)
             </tr>

@@ -11,6 +11,9 @@
   </form>
   <div class="stack" id="clients" data-live="5000">
     @if(model.found().truncated())<p class="notice info">Only the busiest clients of each broker are listed, so a client's sums may lack a broker. Search to narrow the list.</p>@endif
+    @if(model.withRackProblems() > 0)
+      <p class="notice warn">${Formats.count(model.withRackProblems(), "client")} cannot read within the rack in <code>client.rack</code>. <a href="/clients?sort=rack">Sort by rack</a>, and open a marked client to see what helps.</p>
+    @endif
     <section class="card">
       @if(model.page().total() > 0)
         <div class="table"><table class="cards">
@@ -19,6 +22,7 @@
             @template.ui.sort(visit = visit, key = "user", label = "User")
             @template.ui.sort(visit = visit, key = "address", label = "Address")
             @template.ui.sort(visit = visit, key = "software", label = "Software")
+            @if(model.hasRacks())@template.ui.sort(visit = visit, key = "rack", label = "Rack")@endif
             @template.ui.sort(visit = visit, key = "connections", label = "Connections", number = true)
             @template.ui.sort(visit = visit, key = "sent", label = "Sends", number = true)
             @template.ui.sort(visit = visit, key = "received", label = "Receives", number = true)
@@ -33,6 +37,7 @@
               <td data-label="User" class="wrap">${client.names().user()}</td>
               <td data-label="Address" class="wrap">${client.names().address()}</td>
               <td data-label="Software" class="wrap">${ClientPages.software(client.names())}</td>
+              @if(model.hasRacks())@template.clients.racks(client = client)@endif
               @template.clients.traffic(client = client)
             </tr>
           @endfor

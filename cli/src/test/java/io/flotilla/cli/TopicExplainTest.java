@@ -105,6 +105,32 @@ class TopicExplainTest {
     }
 
     @Test
+    void theCommandAndTheConsoleNameAConsumerWithAnUnknownRack() throws IOException {
+        admin("topic create zoned");
+        try (var lost = consumer("lost", Map.of("client.rack", "<i>zone\033[2J" + "x".repeat(1_000)))) {
+            lost.assign(List.of(new TopicPartition("zoned", 0)));
+            Await.until("the consumer fetches", () -> {
+                lost.poll(POLL);
+                return admin("topic explain zoned").contains("which no broker has");
+            });
+
+            assertThat(admin("topic explain zoned"))
+                    .contains("lost (admin at 127.0.0.1): names the rack \"<i>zone\\x1b[2J", "Set broker.rack")
+                    .doesNotContain("\033", "x".repeat(256));
+            assertThat(admin("topic explain zoned --json")).contains("\"kind\": \"unknown_rack\"");
+            ConsoleFixture.Visitor browser = cluster.visitor(cluster.startConsole(Map.of()));
+            browser.submit("/login", "user=admin&password=secret");
+            assertThat(browser.get("/clients?sort=rack").body())
+                    .contains("&lt;i&gt;zone", "unknown rack")
+                    .doesNotContain("<i>zone");
+            assertThat(browser.get("/client?user=admin&id=lost&address=127.0.0.1")
+                            .body())
+                    .contains("&lt;i&gt;zone", "which no broker has")
+                    .doesNotContain("<i>zone");
+        }
+    }
+
+    @Test
     void worksWithATeamsRightsAndShowsItsRefusedWrites() {
         admin("topic create team-events team-secret");
         try (var producer = producer("admin", "loader")) {

@@ -8,6 +8,7 @@ import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Table;
 import io.flotilla.client.Amounts;
 import io.flotilla.client.groups.GroupSummary;
+import io.flotilla.client.topics.ConsumerRack;
 import io.flotilla.client.topics.TopicUser;
 import io.flotilla.client.topics.TopicUsers;
 import io.flotilla.client.usage.FrequentKeys;
@@ -18,6 +19,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -50,17 +52,12 @@ record UsageReport(
         out.println(TopicExplanation.verdict(topic, users));
         findings().forEach(finding -> out.println(Escapes.line(finding.text())));
         out.println(users.coverage());
-        ReaderGroups groupsOf = new ReaderGroups(groups);
         table(
                 out,
                 List.of("WRITER", "USER", "ADDRESS", "RATE", "BYTES", "LAST USE", "MEAN BATCH", "LAST REFUSAL"),
                 users.writers(),
                 writer -> Stream.concat(cells(writer), Stream.of(meanBatch(writer), lastRefusal(writer))));
-        table(
-                out,
-                List.of("READER", "USER", "ADDRESS", "RATE", "BYTES", "LAST USE", "GROUP"),
-                users.readers(),
-                reader -> Stream.concat(cells(reader), Stream.of(orDash(String.join(", ", groupsOf.of(reader))))));
+        printReaders(out);
         table(
                 out,
                 List.of("GROUP", "STATE", "MEMBERS", "LAG"),
@@ -80,6 +77,27 @@ record UsageReport(
 
     private List<TopicExplanation.Finding> findings() {
         return TopicExplanation.findings(topic, users, partitions, keys);
+    }
+
+    /** The columns about racks appear only if a reader has one. */
+    private void printReaders(PrintWriter out) {
+        ReaderGroups groupsOf = new ReaderGroups(groups);
+        boolean withRacks =
+                users.readers().stream().anyMatch(reader -> !reader.racks().isEmpty());
+        List<String> headings =
+                new ArrayList<>(List.of("READER", "USER", "ADDRESS", "RATE", "BYTES", "LAST USE", "GROUP"));
+        if (withRacks) {
+            headings.addAll(List.of("RACK", "ACROSS RACKS"));
+        }
+        table(out, headings, users.readers(), reader -> {
+            List<String> row = new ArrayList<>(cells(reader).toList());
+            row.add(orDash(String.join(", ", groupsOf.of(reader))));
+            if (withRacks) {
+                row.add(orDash(reader.racks().stream().map(ConsumerRack::name).collect(Collectors.joining(", "))));
+                row.add(reader.racks().isEmpty() ? "-" : Amounts.bytes(reader.crossRackBytes()));
+            }
+            return row.stream();
+        });
     }
 
     private void printKeys(PrintWriter out) {
@@ -159,8 +177,7 @@ record UsageReport(
                 "watchedSince", ago(users.watchedByAll()),
                 "missingBrokers", users.missing(),
                 "writers", each(users.writers(), this::writerJson),
-                "readers",
-                        each(users.readers(), reader -> userJson(reader, Json.object("groups", groupsOf.of(reader)))),
+                "readers", each(users.readers(), reader -> readerJson(reader, groupsOf)),
                 "groups", each(groups, UsageReport::groupJson),
                 "partitionsCover", partitions.recent() ? "last_hour" : "retained",
                 "partitions",
@@ -201,6 +218,15 @@ record UsageReport(
                                                 ago(refusal.age()),
                                                 "count",
                                                 refusal.count())));
+    }
+
+    private Map<String, Object> readerJson(TopicUser reader, ReaderGroups groupsOf) {
+        return userJson(
+                reader,
+                Json.object(
+                        "groups", groupsOf.of(reader),
+                        "racks", reader.racks().stream().map(ConsumerRack::name).toList(),
+                        "crossRackBytes", reader.crossRackBytes()));
     }
 
     private Map<String, Object> userJson(TopicUser user, Map<String, Object> more) {

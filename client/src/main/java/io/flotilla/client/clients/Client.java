@@ -1,5 +1,6 @@
 package io.flotilla.client.clients;
 
+import io.flotilla.client.topics.ConsumerRack;
 import io.flotilla.wire.message.DescribeClientsResponse;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param idleMs since the last request
  * @param sentBytes what the client sent to the brokers
  * @param sentBytesPerSecond null, like the other rate, unless somebody also listed clients in the last half minute
+ * @param racks that its fetches name; brokers of older releases do not say
  */
 public record Client(
         Names names,
@@ -24,12 +26,13 @@ public record Client(
         long receivedBytes,
         @Nullable Long sentBytesPerSecond,
         @Nullable Long receivedBytesPerSecond,
-        boolean pushesMetrics) {
+        boolean pushesMetrics,
+        List<ConsumerRack> racks) {
 
     /** Clients choose all but the address. {@code software} and {@code version} are empty if the client did not say. */
     public record Names(String user, String clientId, String address, String software, String version) {}
 
-    static Client of(int broker, DescribeClientsResponse.Client client) {
+    static Client of(int broker, DescribeClientsResponse.Client client, List<String> brokerRacks) {
         return new Client(
                 new Names(client.user(), client.clientId(), client.address(), client.software(), client.version()),
                 List.of(broker),
@@ -41,7 +44,15 @@ public record Client(
                 client.responseBytes(),
                 client.requestBytesPerSecond() < 0 ? null : client.requestBytesPerSecond(),
                 client.responseBytesPerSecond() < 0 ? null : client.responseBytesPerSecond(),
-                client.pushesMetrics());
+                client.pushesMetrics(),
+                client.racks().stream()
+                        .map(rack -> new ConsumerRack(
+                                rack.name(),
+                                true,
+                                rack.bytesPerSecond(),
+                                rack.crossRack() ? rack.bytesPerSecond() : 0,
+                                brokerRacks))
+                        .toList());
     }
 
     /** Adds the same client's connections to another broker. */
@@ -57,7 +68,8 @@ public record Client(
                 receivedBytes + other.receivedBytes,
                 sum(sentBytesPerSecond, other.sentBytesPerSecond),
                 sum(receivedBytesPerSecond, other.receivedBytesPerSecond),
-                pushesMetrics || other.pushesMetrics);
+                pushesMetrics || other.pushesMetrics,
+                ConsumerRack.sum(racks, other.racks));
     }
 
     private static @Nullable Long sum(@Nullable Long a, @Nullable Long b) {

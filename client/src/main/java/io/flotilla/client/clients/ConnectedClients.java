@@ -69,7 +69,7 @@ public final class ConnectedClients {
         return askAll("the list of clients", probe -> {
             DescribeClientsResponse response = probe.askPatiently(request);
             List<Client> clients = response.clients().stream()
-                    .map(each -> Client.of(probe.id(), each))
+                    .map(each -> Client.of(probe.id(), each, response.brokerRacks()))
                     .toList();
             return new Answer<>(response.errorCode(), response.omitted(), clients);
         });

@@ -4,6 +4,7 @@ import io.flotilla.client.Amounts;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTopicUsageResponse;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param bytesPerSecond over the last 30 to 60 s
  * @param batches a writer's accepted batches, which hold {@code records}
  * @param idle since the last use; a reader that waits for records uses the topic
+ * @param racks that a reader has named; brokers of older releases do not say
+ * @param crossRackBytes the part of {@code bytes} that brokers outside the reader's rack served
  */
 public record TopicUser(
         @Nullable Names names,
@@ -24,7 +27,11 @@ public record TopicUser(
         long records,
         Duration idle,
         @Nullable Refusal refusal,
-        @Nullable Throttle throttle) {
+        @Nullable Throttle throttle,
+        List<ConsumerRack> racks,
+        long crossRackBytes) {
+    private static final long CURRENT_SECONDS = 60;
+
     /** What tells clients apart. The address has no port. */
     public record Names(String user, String clientId, String address) {}
 
@@ -39,7 +46,7 @@ public record TopicUser(
      */
     public record Throttle(String quota, String entity, double value, Duration age) {}
 
-    static TopicUser of(DescribeTopicUsageResponse.Client client) {
+    static TopicUser of(DescribeTopicUsageResponse.Client client, List<String> brokerRacks) {
         var throttle = client.throttle();
         return new TopicUser(
                 client.others() ? null : new Names(client.user(), client.clientId(), client.address()),
@@ -61,7 +68,18 @@ public record TopicUser(
                                 throttle.quota(),
                                 throttle.entity(),
                                 throttle.value(),
-                                Duration.ofMillis(throttle.ageMs())));
+                                Duration.ofMillis(throttle.ageMs())),
+                client.rack().isEmpty() ? List.of() : List.of(rack(client, brokerRacks)),
+                client.crossRack() ? client.bytes() : 0);
+    }
+
+    private static ConsumerRack rack(DescribeTopicUsageResponse.Client reader, List<String> brokerRacks) {
+        return new ConsumerRack(
+                reader.rack(),
+                Duration.ofMillis(reader.idleMs()).toSeconds() <= CURRENT_SECONDS,
+                reader.bytesPerSecond(),
+                reader.crossRack() ? reader.bytesPerSecond() : 0,
+                brokerRacks);
     }
 
     /** Adds another broker's view of the same client. */
@@ -75,7 +93,9 @@ public record TopicUser(
                 records + other.records,
                 idle.compareTo(other.idle) <= 0 ? idle : other.idle,
                 sum(refusal, other.refusal),
-                latest(throttle, other.throttle));
+                latest(throttle, other.throttle),
+                ConsumerRack.sum(racks, other.racks),
+                crossRackBytes + other.crossRackBytes);
     }
 
     private static @Nullable Refusal sum(@Nullable Refusal one, @Nullable Refusal other) {
@@ -92,7 +112,7 @@ public record TopicUser(
 
     /** Whether it used the topic in the last minute, which is also what rates cover. */
     public boolean isCurrent() {
-        return idle.toSeconds() <= 60;
+        return idle.toSeconds() <= CURRENT_SECONDS;
     }
 
     /** Null without an accepted batch. */

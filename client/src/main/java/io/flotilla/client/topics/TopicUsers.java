@@ -95,9 +95,9 @@ public record TopicUsers(
 
     private static List<TopicUser> sum(Collection<DescribeTopicUsageResponse> answers, boolean writes) {
         return answers.stream()
-                .flatMap(answer -> answer.clients().stream())
-                .filter(client -> client.writes() == writes)
-                .map(TopicUser::of)
+                .flatMap(answer -> answer.clients().stream()
+                        .filter(client -> client.writes() == writes)
+                        .map(client -> TopicUser.of(client, answer.brokerRacks())))
                 .collect(Collectors.toMap(
                         user -> Optional.ofNullable(user.names()), user -> user, TopicUser::plus, LinkedHashMap::new))
                 .values()

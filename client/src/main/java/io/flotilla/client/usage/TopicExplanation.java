@@ -1,6 +1,7 @@
 package io.flotilla.client.usage;
 
 import io.flotilla.client.Amounts;
+import io.flotilla.client.topics.ConsumerRack;
 import io.flotilla.client.topics.TopicUser;
 import io.flotilla.client.topics.TopicUsers;
 import java.math.BigDecimal;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,8 @@ public final class TopicExplanation {
     public enum Kind {
         REFUSED,
         THROTTLED,
+        UNKNOWN_RACK,
+        CROSS_RACK,
         SKEWED,
         HOT_KEY
     }
@@ -80,8 +84,20 @@ public final class TopicExplanation {
                 .flatMap(user -> throttle(user).map(text -> about(Kind.THROTTLED, user, text)).stream())
                 .limit(MAX_FINDINGS_OF_KIND)
                 .forEach(findings::add);
+        findings.addAll(racks(Kind.UNKNOWN_RACK, users, ConsumerRack::isUnknown));
+        findings.addAll(racks(Kind.CROSS_RACK, users, ConsumerRack::isCrossing));
         partitions.skewed().ifPresent(partition -> findings.addAll(skew(topic, partitions, partition, keys)));
         return findings;
+    }
+
+    private static List<Finding> racks(Kind kind, TopicUsers users, Predicate<ConsumerRack> isOfKind) {
+        return users.readers().stream()
+                .flatMap(reader -> reader.racks().stream()
+                        .filter(isOfKind)
+                        .flatMap(rack -> rack.problem().stream())
+                        .map(text -> about(kind, reader, text)))
+                .limit(MAX_FINDINGS_OF_KIND)
+                .toList();
     }
 
     private static Finding about(Kind kind, TopicUser user, String text) {

@@ -3,6 +3,8 @@ package io.flotilla.client.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.client.topics.TopicUsers;
+import io.flotilla.client.usage.TopicExplanation.Finding;
+import io.flotilla.client.usage.TopicExplanation.Kind;
 import io.flotilla.wire.message.DescribeTopicUsageResponse;
 import io.flotilla.wire.message.DescribeTopicUsageResponse.Client;
 import java.util.List;
@@ -47,6 +49,53 @@ class TopicExplanationTest {
         assertThat(partitions().skewed()).isEmpty();
     }
 
+    @Test
+    void namesAReaderThatKeepsCrossingRacksButNotOneThatTheLeaderServedForAMoment() {
+        Client near = client(false).rack("a").bytesPerSecond(10_000).build();
+        Client.Builder far = client(false).rack("a").crossRack(true).bytes(1_000_000);
+
+        assertThat(findings(near, far.bytesPerSecond(2048).build()))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.kind()).isEqualTo(Kind.CROSS_RACK);
+                    assertThat(finding.text())
+                            .startsWith("app (alice at ::1): reads 2.0 KiB/s from outside its rack \"a\".");
+                });
+        assertThat(findings(near, far.bytesPerSecond(500).build())).isEmpty();
+        assertThat(findings(far.bytesPerSecond(0).build())).isEmpty();
+    }
+
+    @Test
+    void namesAnUnknownRackUntilTheReaderHasCorrectedIt() {
+        Client.Builder mistyped = client(false).rack("A").crossRack(true);
+        Client corrected = client(false).rack("a").build();
+
+        assertThat(findings(mistyped.build(), corrected)).singleElement().satisfies(finding -> {
+            assertThat(finding.kind()).isEqualTo(Kind.UNKNOWN_RACK);
+            assertThat(finding.text()).contains("\"A\", which no broker has").endsWith("one of: a, b.");
+        });
+        assertThat(findings(mistyped.idleMs(61_000).build(), corrected)).isEmpty();
+    }
+
+    @Test
+    void saysNothingOfAReaderWhoseRackNoBrokerReports() {
+        assertThat(findings(client(false).bytesPerSecond(10_000).build())).isEmpty();
+    }
+
+    /** Each reader is one broker's answer. */
+    private static List<Finding> findings(Client... readers) {
+        SortedMap<Integer, DescribeTopicUsageResponse> answers = new TreeMap<>();
+        for (Client reader : readers) {
+            answers.put(
+                    answers.size(),
+                    DescribeTopicUsageResponse.builder()
+                            .clients(List.of(reader))
+                            .brokerRacks(List.of("a", "b"))
+                            .build());
+        }
+        return TopicExplanation.findings("orders", TopicUsers.merge(answers, List.of()), partitions(), null);
+    }
+
     private static PartitionShares partitions(long... counts) {
         SortedMap<Integer, Long> records = new TreeMap<>();
         for (long count : counts) {
@@ -56,7 +105,12 @@ class TopicExplanationTest {
     }
 
     private static Client.Builder client(boolean writes) {
-        return Client.builder().writes(writes).user("alice").clientId("app").address("::1");
+        return Client.builder()
+                .writes(writes)
+                .user("alice")
+                .clientId("app")
+                .address("::1")
+                .throttle(null);
     }
 
     private static DescribeTopicUsageResponse answer(long watchedMs, Client... clients) {

@@ -7,6 +7,7 @@ import io.flotilla.client.clients.Client;
 import io.flotilla.client.clients.ConnectedClients;
 import io.flotilla.client.clients.ConnectedClients.Found;
 import io.flotilla.client.clients.ConnectedClients.Pushed;
+import io.flotilla.client.topics.ConsumerRack;
 import io.flotilla.console.web.Formats;
 import io.flotilla.console.web.Links;
 import io.flotilla.console.web.Paging;
@@ -18,13 +19,22 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the connected clients of all brokers, and shows one with the metrics that it pushes. */
 public final class ClientPages {
     private ClientPages() {}
 
-    public record Listing(Found<Client> found, Paging<Client> page) {}
+    public record Listing(Found<Client> found, Paging<Client> page) {
+        public boolean hasRacks() {
+            return found.items().stream().anyMatch(client -> !client.racks().isEmpty());
+        }
+
+        public long withRackProblems() {
+            return found.items().stream().filter(ClientPages::hasRackProblem).count();
+        }
+    }
 
     /**
      * One client.
@@ -32,7 +42,12 @@ public final class ClientPages {
      * @param connections one item for each broker and software version
      * @param series of all instances, filtered by the search
      */
-    public record Details(List<Client> connections, Found<Pushed> metrics, Paging<Row> series) {}
+    public record Details(List<Client> connections, Found<Pushed> metrics, Paging<Row> series) {
+        /** The client's racks, summed over all brokers. */
+        public List<ConsumerRack> racks() {
+            return connections.stream().map(Client::racks).reduce(List.of(), ConsumerRack::sum);
+        }
+    }
 
     public record Row(Pushed source, Series series) {}
 
@@ -58,6 +73,10 @@ public final class ClientPages {
                     case "address" ->
                         Comparator.comparing(client -> client.names().address());
                     case "software" -> Comparator.comparing(client -> software(client.names()));
+                    case "rack" ->
+                        Comparator.comparing((Client client) -> !hasRackProblem(client))
+                                .thenComparing(client -> client.racks().isEmpty())
+                                .thenComparing(ClientPages::racks);
                     case "connections" -> Comparator.comparingInt(Client::connections);
                     case "sent" ->
                         Comparator.comparing(Client::sentBytesPerSecond, Comparator.nullsFirst(Long::compare))
@@ -68,6 +87,10 @@ public final class ClientPages {
                     default -> Comparator.comparing(client -> client.names().clientId(), String.CASE_INSENSITIVE_ORDER);
                 };
         return clients.stream().sorted(descending ? order.reversed() : order).toList();
+    }
+
+    private static boolean hasRackProblem(Client client) {
+        return client.racks().stream().anyMatch(rack -> rack.isUnknown() || rack.isCrossing());
     }
 
     private static Response show(Visit visit) {
@@ -103,6 +126,12 @@ public final class ClientPages {
 
     public static String software(Client.Names names) {
         return names.software().isEmpty() ? "–" : names.software() + " " + names.version();
+    }
+
+    public static String racks(Client client) {
+        return client.racks().isEmpty()
+                ? "–"
+                : client.racks().stream().map(ConsumerRack::name).collect(Collectors.joining(", "));
     }
 
     public static String rate(@Nullable Long bytesPerSecond) {
