@@ -9,13 +9,16 @@ import io.flotilla.client.Amounts;
 import io.flotilla.client.admin.ClusterInspector;
 import io.flotilla.client.admin.ClusterState;
 import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.wire.message.MetadataRequest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -114,10 +117,11 @@ public final class ClusterCommand implements Runnable {
                     state,
                     process.flatMap(handle -> handle.info().startInstant())
                             .map(ClusterCommand::uptime)
-                            .orElse(null));
+                            .orElse(null),
+                    valid ? broker.rack().orElse(null) : null);
         }
-        cluster.decommissioned().forEach(broker -> listing.row(broker.id(), null, null, "decommissioned", null));
-        listing.print(out(), json);
+        cluster.decommissioned().forEach(broker -> listing.row(broker.id(), null, null, "decommissioned", null, null));
+        printStatus(listing, json);
         cluster.brokers().stream()
                 .flatMap(broker -> broker.problems().stream())
                 .forEach(problem -> spec.commandLine().getErr().println("flotilla: " + problem));
@@ -127,13 +131,18 @@ public final class ClusterCommand implements Runnable {
     /** Only a local cluster has known process ids and uptimes. */
     private int remoteStatus(ConnectionOptions options, boolean json) {
         ClusterState cluster;
+        Map<Integer, String> racks = new HashMap<>();
         try (KafkaClient client = options.connect()) {
             cluster = ClusterInspector.inspectBriefly(client);
+            client.call(MetadataRequest.builder().topics(List.of()).build())
+                    .brokers()
+                    .forEach(broker -> racks.put(broker.nodeId(), broker.rack()));
         }
         Listing listing = statusListing();
         cluster.brokers()
-                .forEach(broker -> listing.row(broker.id(), null, broker.address(), state(cluster, broker), null));
-        listing.print(out(), json);
+                .forEach(broker -> listing.row(
+                        broker.id(), null, broker.address(), state(cluster, broker), null, racks.get(broker.id())));
+        printStatus(listing, json);
         return cluster.brokers().stream()
                         .allMatch(broker -> state(cluster, broker).equals(READY))
                 ? 0
@@ -148,7 +157,12 @@ public final class ClusterCommand implements Runnable {
     }
 
     private static Listing statusListing() {
-        return new Listing("broker", "pid", "address", "state", "uptime");
+        return new Listing("broker", "pid", "address", "state", "uptime", "rack");
+    }
+
+    private void printStatus(Listing listing, boolean json) {
+        boolean hasRacks = listing.rows().stream().anyMatch(row -> row.get("rack") != null);
+        (json || hasRacks ? listing : listing.without("rack")).print(out(), json);
     }
 
     @Command(

@@ -6,6 +6,7 @@ import io.flotilla.cli.local.ClusterPlan;
 import io.flotilla.cli.local.LocalBroker;
 import io.flotilla.cli.local.LocalCluster;
 import io.flotilla.cli.local.LocalClusterException;
+import io.flotilla.cli.local.LocalRacks;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.Usage;
@@ -92,6 +93,13 @@ final class ClusterStartCommand implements Callable<Integer> {
     private boolean schemaRegistry;
 
     @Option(
+            names = "--racks",
+            description =
+                    "Spread the brokers that have no rack over rack-a, rack-b and rack-c. They keep their racks, and"
+                            + " added brokers get one too.")
+    private boolean racks;
+
+    @Option(
             names = "--set",
             paramLabel = "NAME=VALUE",
             description = "Set a property in the server.properties of all brokers. Repeatable.")
@@ -114,12 +122,18 @@ final class ClusterStartCommand implements Callable<Integer> {
         usage.requirePositive(
                 "--base-port", basePort, MAX_PORT - LocalCluster.MAX_BROKERS - LocalCluster.CONSOLE_OFFSET);
         Map<String, String> settings = settings();
+        usage.require(
+                !racks || !settings.containsKey(LocalRacks.PROPERTY),
+                "--racks and --set broker.rack exclude each other");
         LocalCluster found = LocalMembers.open(parent.dir());
         boolean isNew = clean || found.brokers().isEmpty();
         LocalCluster cluster = isNew ? create(found, settings) : change(found, settings);
         cluster.requireValid();
         if (schemaRegistry) {
             cluster = cluster.withSchemaRegistry();
+        }
+        if (racks) {
+            cluster = LocalRacks.assign(cluster);
         }
         if (cluster.running().size() == cluster.brokers().size()
                 && cluster.brokers().stream().allMatch(LocalBroker::ready)) {
@@ -166,6 +180,9 @@ final class ClusterStartCommand implements Callable<Integer> {
     private LocalCluster change(LocalCluster cluster, Map<String, String> settings) throws IOException {
         cluster.requireValid();
         requireSame(cluster);
+        if (racks) {
+            LocalRacks.requireAssignable(cluster);
+        }
         int missing = brokers == null ? 0 : brokers - cluster.brokers().size();
         if (missing < 0) {
             throw new CommandException(cluster.dir() + " holds a cluster of " + ClusterCommand.count(cluster)
@@ -178,7 +195,8 @@ final class ClusterStartCommand implements Callable<Integer> {
         // Checks the ports before a setting is written.
         ClusterGrowth growth = new ClusterGrowth(cluster, missing);
         cluster.with(settings);
-        return growth.create();
+        // A rack in the settings wins over the one that a new broker was given.
+        return growth.create().with(settings);
     }
 
     /** A cluster's ports and security are fixed when it is created. */
@@ -206,8 +224,11 @@ final class ClusterStartCommand implements Callable<Integer> {
                 cluster.start(script, heap, START_TIMEOUT_MS, broker -> {
                     if (announced.add(broker.id())) {
                         out().printf(
-                                        "  broker %d  %s  ready after %.1f s%n",
-                                        broker.id(), broker.address(), (System.nanoTime() - begin) / 1e9);
+                                        "  broker %d  %s%s  ready after %.1f s%n",
+                                        broker.id(),
+                                        broker.address(),
+                                        broker.rack().map(rack -> "  " + rack).orElse(""),
+                                        (System.nanoTime() - begin) / 1e9);
                     }
                 });
                 return cluster;
@@ -286,6 +307,11 @@ final class ClusterStartCommand implements Callable<Integer> {
         out.println("  bin/flotilla topic create hello --partitions 3" + option);
         out.println("  echo 'hello, world' | bin/flotilla produce hello" + option);
         out.println("  bin/flotilla consume hello --from-beginning --max-messages 1" + option);
+        if (first.rack().filter(LocalRacks.NAMES::contains).isPresent()) {
+            out.println("  bin/flotilla consume hello --from-beginning --max-messages 1 --rack "
+                    + first.rack().orElseThrow() + option);
+            out.println("  bin/flotilla topic explain hello" + option);
+        }
         if (cluster.isSecure()) {
             out.println("  bin/flotilla user create alice --out alice.properties");
             out.println("  bin/flotilla acl create --user alice --producer --topic hello");

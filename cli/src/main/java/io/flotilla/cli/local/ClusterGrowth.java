@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** The files of brokers to add to a local cluster. Each is a copy of the newest broker, with an id that was never used. */
+/** The files of brokers to add to a local cluster. Each is a copy of the newest broker, with an id that was never used. If that broker is
+ * in one of the {@link LocalRacks}, the new ones fill those evenly. */
 @NullMarked
 public final class ClusterGrowth {
     private static final List<String> NOT_COPYABLE =
@@ -61,6 +62,7 @@ public final class ClusterGrowth {
     /** Writes the new brokers' directories, and returns the larger cluster. */
     public LocalCluster create() throws IOException {
         String text = Files.readString(template.properties());
+        LocalRacks racks = new LocalRacks(cluster);
         for (int id = firstId; id < firstId + count; id++) {
             Path dir = Files.createDirectories(LocalCluster.brokerDir(cluster.dir(), id));
             Map<String, String> own = new LinkedHashMap<>();
@@ -77,6 +79,9 @@ public final class ClusterGrowth {
             Optional<HostPort> registry = template.registryAddress();
             if (registry.isPresent()) {
                 own.put(OwnRegistry.LISTENER, shifted(registry.get(), id).toString());
+            }
+            if (template.rack().filter(LocalRacks.NAMES::contains).isPresent()) {
+                own.put(LocalRacks.PROPERTY, racks.next());
             }
             own.put(LocalCluster.VOTERS, cluster.voters());
             own.put("log.dirs", dir.resolve("data").toString());

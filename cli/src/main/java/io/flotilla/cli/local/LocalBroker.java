@@ -68,6 +68,11 @@ public final class LocalBroker {
         return config().advertised();
     }
 
+    /** Its {@code broker.rack}; nothing if it has none. */
+    public Optional<String> rack() {
+        return Optional.ofNullable(config().get(BrokerProperties.BROKER_RACK));
+    }
+
     public Path log() {
         return dir.resolve("flotilla.log");
     }

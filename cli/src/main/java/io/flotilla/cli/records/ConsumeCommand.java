@@ -64,6 +64,7 @@ import picocli.CommandLine.Spec;
             "2:wrong usage"
         })
 public final class ConsumeCommand implements Runnable {
+    private static final int MAX_RACK_LENGTH = 255;
     private static final long STOP_PATIENCE_MS = 3_000;
 
     private final OutputStream stdout;
@@ -121,6 +122,12 @@ public final class ConsumeCommand implements Runnable {
                 "(default: read_uncommitted)"
             })
     private Isolation isolation = Isolation.READ_UNCOMMITTED;
+
+    @Option(
+            names = "--rack",
+            paramLabel = "RACK",
+            description = "Read from the replicas in this rack, as a consumer with client.rack does.")
+    private String rack = "";
 
     @Option(
             names = {"-n", "--max-messages"},
@@ -204,8 +211,10 @@ public final class ConsumeCommand implements Runnable {
         try (KafkaClient client = cluster.connect(this::waitOn)) {
             topics = selection.resolve(client);
             if (group != null) {
-                readInGroup(new GroupMember(
-                        client, group, topics, isolation, partitions -> starts(client, partitions), this::warn));
+                GroupMember member = new GroupMember(
+                        client, group, topics, isolation, partitions -> starts(client, partitions), this::warn);
+                member.preferRack(rack);
+                readInGroup(member);
             } else if (share != null) {
                 if (json) {
                     warn("a share group's aborted records are not marked, so `produce --json` makes them valid;"
@@ -255,6 +264,10 @@ public final class ConsumeCommand implements Runnable {
                                         "--isolation")
                                 == 0,
                 "A share group decides what its members read. Set that with `flotilla group seek` and `flotilla group alter`.");
+        usage.require(
+                share == null || rack.isEmpty(),
+                "--share and --rack exclude each other: a share group reads from the leaders");
+        usage.require(rack.length() <= MAX_RACK_LENGTH, "--rack must have at most " + MAX_RACK_LENGTH + " characters");
         usage.require(offset == null || partition != null, "--offset needs --partition");
         usage.requireAtMostOne("--offset", "--from-beginning", "--from-time", "--last");
         usage.requireAtMostOne("--format", "--json");
@@ -373,6 +386,7 @@ public final class ConsumeCommand implements Runnable {
     private void readAlone(KafkaClient client) {
         out = new BufferedOutputStream(stdout);
         Fetcher fetcher = new Fetcher(client, topics, isolation);
+        fetcher.preferRack(rack);
         List<Integer> numbers = partition == null ? List.of() : List.of(partition);
         List<TopicPartition> partitions = topics.stream()
                 .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())

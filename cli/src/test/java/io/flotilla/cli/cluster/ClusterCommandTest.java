@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.cli.CommandFixture;
 import io.flotilla.cli.local.LocalCluster;
+import io.flotilla.cli.local.LocalRacks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -53,6 +54,25 @@ class ClusterCommandTest extends CommandFixture {
 
         assertThat(err()).contains("'0' is not allowed", "num.partitons", "its own value", "without --secure");
         assertThat(file).hasContent(before);
+    }
+
+    @Test
+    void theStatusShowsRacksOnceABrokerHasOne() throws IOException {
+        LocalCluster cluster = LocalCluster.create(dir, 2, 19_092);
+        flotilla("cluster", "status", "--dir=" + dir);
+        assertThat(out()).doesNotContain("RACK");
+
+        LocalRacks.assign(cluster);
+        flotilla("cluster", "status", "--dir=" + dir);
+        assertThat(out()).contains("RACK").containsPattern("19093 .* rack-b");
+    }
+
+    @Test
+    void racksExcludeOneRackForAll() {
+        assertThat(flotilla("cluster", "start", "--dir=" + dir, "--racks", "--set", "broker.rack=a"))
+                .isEqualTo(2);
+        assertThat(err()).contains("exclude each other");
+        assertThat(dir).isEmptyDirectory();
     }
 
     @Test

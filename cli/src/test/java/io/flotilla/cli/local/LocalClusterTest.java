@@ -74,6 +74,39 @@ class LocalClusterTest {
     }
 
     @Test
+    void racksGoToTheBrokersWithoutOneAndToAddedBrokers() throws Exception {
+        LocalCluster.create(dir, 3, basePort - 3).brokers().get(0).write(Map.of("broker.rack", "rack-b"));
+
+        LocalCluster cluster = LocalRacks.assign(LocalCluster.open(dir));
+        assertThat(cluster.brokers())
+                .map(broker -> broker.rack().orElseThrow())
+                .containsExactly("rack-b", "rack-a", "rack-c");
+
+        cluster = cluster.withDecommissioned(List.of(cluster.brokers().get(1)));
+        assertThat(new ClusterGrowth(cluster, 1).create().brokers())
+                .map(broker -> broker.rack().orElseThrow())
+                .containsExactly("rack-b", "rack-c", "rack-a");
+    }
+
+    @Test
+    void anAddedBrokerCopiesARackThatTheUserChose() throws Exception {
+        LocalCluster cluster = LocalCluster.create(dir, 1, basePort).with(Map.of("broker.rack", "attic"));
+
+        assertThat(LocalRacks.assign(new ClusterGrowth(cluster, 1).create()).brokers())
+                .allMatch(broker -> broker.rack().orElseThrow().equals("attic"));
+    }
+
+    @Test
+    void aRunningBrokerGetsNoRack() throws Exception {
+        LocalCluster cluster = LocalCluster.create(dir, 1, basePort);
+        LocalRacks.requireAssignable(cluster);
+        cluster.start(script, null, TIMEOUT_MS, broker -> {});
+
+        assertThatThrownBy(() -> LocalRacks.requireAssignable(cluster))
+                .hasMessageContaining("broker 1 runs without a rack");
+    }
+
+    @Test
     void theFilesOfANewClusterNameAllItsBrokers() throws Exception {
         LocalCluster cluster = LocalCluster.create(dir, 5, 19_000);
 

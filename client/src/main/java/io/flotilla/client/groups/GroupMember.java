@@ -81,6 +81,11 @@ public final class GroupMember implements GroupReader {
         this.warnings = warnings;
     }
 
+    /** See {@link Fetcher#preferRack}. */
+    public void preferRack(String rack) {
+        fetcher.preferRack(rack);
+    }
+
     /** Joins the group, unless this is a member in good standing. Takes as long as the group's rebalance. */
     @Override
     public void ensureJoined() {

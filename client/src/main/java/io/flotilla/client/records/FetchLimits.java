@@ -19,7 +19,17 @@ public record FetchLimits(Isolation isolation, int waitMs, int maxBytes, int par
     /** Builds a request without a session. */
     public FetchRequest request(
             List<TopicPartition> partitions, ToLongFunction<TopicPartition> offset, Function<String, UUID> topicId) {
+        return request(partitions, offset, topicId, "");
+    }
+
+    /** Builds a request without a session for a consumer in a rack, which the leader may redirect to a follower there. */
+    FetchRequest request(
+            List<TopicPartition> partitions,
+            ToLongFunction<TopicPartition> offset,
+            Function<String, UUID> topicId,
+            String rack) {
         return FetchRequest.builder()
+                .rackId(rack)
                 .maxWaitMs(waitMs)
                 .minBytes(1)
                 .maxBytes(maxBytes)

@@ -23,13 +23,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Reads the records of partitions from given positions on, which it moves along. Leaders are asked in turn, one fetch each, so
+ * Reads the records of partitions from given positions on, which it moves along. Brokers are asked in turn, one fetch each, so
  * one that has nothing delays the others by its share of the wait. For one thread.
  */
 public final class Fetcher {
     private static final int WAIT_MS = 500;
+    private static final int BACKOFF_MS = 100;
     private static final int MAX_BYTES = 8 << 20;
     private static final int PARTITION_BYTES = 1 << 20;
 
@@ -44,7 +46,8 @@ public final class Fetcher {
 
     private Map<TopicPartition, Long> ends = Map.of();
     private TopicDirectory directory;
-    private int lastLeader = -1;
+    private ReadReplicas replicas = new ReadReplicas("");
+    private int lastBroker = -1;
     private boolean abortedOnly;
 
     /** Takes one record at a time; its buffers are good during the call only. Says whether to go on. */
@@ -78,6 +81,11 @@ public final class Fetcher {
         return fetcher;
     }
 
+    /** Reads from the replicas in this rack where the leaders offer that, as a consumer with {@code client.rack} does. */
+    public void preferRack(String rack) {
+        replicas = new ReadReplicas(rack);
+    }
+
     /** Reads these partitions from these offsets, and no others. */
     public void assign(SortedMap<TopicPartition, Long> offsets) {
         positions.clear();
@@ -107,7 +115,7 @@ public final class Fetcher {
     }
 
     /**
-     * Asks the next leader, and hands over what came until the handler has enough. It may take its time: nothing is open then.
+     * Asks the next broker, and hands over what came until the handler has enough. It may take its time: nothing is open then.
      * Warns once if records wait for the object store.
      */
     public void poll(RecordHandler handler, Consumer<String> warnings) {
@@ -119,8 +127,13 @@ public final class Fetcher {
             try {
                 return fetch(handler instanceof OutcomeHandler && isolation == Isolation.READ_UNCOMMITTED, warnings);
             } catch (ClientException e) {
+                boolean followerFailed = replicas.abandon(lastBroker, e.error(), System.nanoTime());
                 if (e.retriable()) {
                     directory = TopicDirectory.of(client, topics);
+                }
+                if (followerFailed) {
+                    KafkaClient.pause(BACKOFF_MS);
+                    return Map.of();
                 }
                 throw e;
             }
@@ -173,17 +186,27 @@ public final class Fetcher {
     }
 
     private Map<TopicPartition, FetchResponse.Partition> fetch(boolean withOutcomes, Consumer<String> warnings) {
-        SortedMap<Integer, List<TopicPartition>> byLeader = directory.byLeader(unfinished());
-        if (byLeader.isEmpty()) {
+        SortedMap<Integer, List<TopicPartition>> byBroker = byBroker();
+        if (byBroker.isEmpty()) {
             throw ClientException.fatal(doing() + ": it was re-created without the partitions " + unfinished());
         }
-        SortedMap<Integer, List<TopicPartition>> next = byLeader.tailMap(lastLeader + 1);
-        lastLeader = next.isEmpty() ? byLeader.firstKey() : next.firstKey();
-        int waitMs = WAIT_MS / byLeader.size();
-        List<TopicPartition> partitions = byLeader.get(lastLeader);
+        SortedMap<Integer, List<TopicPartition>> next = byBroker.tailMap(lastBroker + 1);
+        lastBroker = next.isEmpty() ? byBroker.firstKey() : next.firstKey();
+        int waitMs = WAIT_MS / byBroker.size();
+        List<TopicPartition> partitions = byBroker.get(lastBroker);
         return withOutcomes
                 ? fetchWithOutcomes(partitions, waitMs, warnings)
                 : fetch(partitions, isolation, waitMs, warnings);
+    }
+
+    private SortedMap<Integer, List<TopicPartition>> byBroker() {
+        long now = System.nanoTime();
+        return unfinished().stream()
+                .filter(partition -> directory.leader(partition) >= 0)
+                .collect(Collectors.groupingBy(
+                        partition -> replicas.broker(partition, directory.leader(partition), now),
+                        TreeMap::new,
+                        Collectors.toList()));
     }
 
     /** Brokers name aborted transactions only to read_committed readers, so this reads uncommitted only what those cannot see. */
@@ -216,8 +239,8 @@ public final class Fetcher {
     private Map<TopicPartition, FetchResponse.Partition> fetch(
             List<TopicPartition> partitions, Isolation level, int waitMs, Consumer<String> warnings) {
         FetchRequest request = new FetchLimits(level, waitMs, MAX_BYTES, PARTITION_BYTES)
-                .request(partitions, positions::get, directory::id);
-        FetchResponse response = client.call(lastLeader, request, waitMs + client.timeoutMs());
+                .request(partitions, positions::get, directory::id, replicas.rack(System.nanoTime()));
+        FetchResponse response = client.call(lastBroker, request, waitMs + client.timeoutMs());
         ClientException.check(response.errorCode(), doing(), null);
         Map<TopicPartition, FetchResponse.Partition> fetched = new LinkedHashMap<>();
         for (FetchResponse.Topic topic : response.responses()) {
@@ -227,6 +250,8 @@ public final class Fetcher {
         }
         warnOfStalls(fetched, warnings);
         fetched.forEach(this::check);
+        fetched.forEach(
+                (partition, answer) -> replicas.redirect(partition, answer.preferredReadReplica(), System.nanoTime()));
         return fetched;
     }
 

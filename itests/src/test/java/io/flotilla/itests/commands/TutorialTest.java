@@ -81,7 +81,8 @@ final class TutorialTest {
         loseMajority();
         assertNothingLost();
         skipStuckRecord();
-        assertThat(run(new Step("11. Stop the cluster").commands(0))).contains("Stopped 3 of 3 brokers");
+        readFromOwnRack();
+        assertThat(run(new Step("12. Stop the cluster").commands(0))).contains("Stopped 3 of 3 brokers");
     }
 
     private void writeAndRead() throws IOException {
@@ -175,6 +176,11 @@ final class TutorialTest {
         Await.until("the consumer has left", () -> run("bin/flotilla group describe shipping")
                 .contains("members 0"));
         assertThat(run(step.commands(3))).endsWith("\nflag\n");
+    }
+
+    private void readFromOwnRack() throws IOException {
+        Step step = new Step("11. Read from your own rack");
+        assertThat(run(step.commands(0))).containsPattern("rack-b +0 B\n").contains(step.output());
     }
 
     private void awaitMoreRecords() {
