@@ -163,6 +163,13 @@ public final class Clients {
         return records;
     }
 
+    /** Whether a leader has sent the consumer to this broker for any partition. */
+    public static boolean readsFromFollower(Consumer<?, ?> consumer, int broker) {
+        return consumer.metrics().values().stream()
+                .anyMatch(metric -> metric.metricName().name().equals("preferred-read-replica")
+                        && metric.metricValue().equals(broker));
+    }
+
     public static List<String> values(List<ConsumerRecord<String, String>> records) {
         return records.stream().map(ConsumerRecord::value).toList();
     }

@@ -27,6 +27,9 @@ public record Release(String classPath) {
     /** Release 0.6.0, with format version 7. */
     public static final String SIXTH_COMMIT = "b3b77097";
 
+    /** Release 0.7.0, with format version 8. */
+    public static final String SEVENTH_COMMIT = "121bc9e1";
+
     /** The release from which the soak and the upgrade tests start. */
     public static final String LAST_COMMIT = SIXTH_COMMIT;
 
