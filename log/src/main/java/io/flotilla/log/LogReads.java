@@ -137,7 +137,11 @@ final class LogReads {
                     new ReadResult.Batches(Unpooled.EMPTY_BUFFER, fromIndex, fromIndex - 1, false));
         }
         Tail tail = log.tail();
-        if (tail.covers(fromIndex)) {
+        boolean inMemory = tail.covers(fromIndex);
+        if (inMemory || recent.contains(fromIndex)) {
+            tail.demand(log.committedIndex() - fromIndex + 1);
+        }
+        if (inMemory) {
             BatchSelection selection = new BatchSelection(
                     new Selection(fromIndex, last, wanted.maxBytes(), wanted.atLeastOne(), wanted.content()));
             tail.read(fromIndex, selection);

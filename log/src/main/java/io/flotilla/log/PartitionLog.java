@@ -269,7 +269,9 @@ public final class PartitionLog extends LogView {
         state().active().begunBy(nowMs);
         retention.rollIfOlderThan(config.segmentMs(), nowMs);
         retention.forgetProducers(nowMs, config.producerIdExpirationMs());
-        if (!appendedSinceTick) {
+        if (appendedSinceTick) {
+            tail.ageDemand();
+        } else {
             tail.trim(disk().durableIndex(), state().committedIndex(), 0);
         }
         appendedSinceTick = false;

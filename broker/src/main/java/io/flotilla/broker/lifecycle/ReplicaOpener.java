@@ -57,9 +57,6 @@ public final class ReplicaOpener {
     /** Most idempotent producers one partition remembers. */
     private static final int MAX_PRODUCER_IDS = 100_000;
 
-    /** Committed batches each partition keeps in memory for consumers at its end, in bytes. */
-    private static final int TAIL_CACHE_BYTES = 64 << 10;
-
     /** Appends sent to one follower of one partition and not acknowledged yet. */
     private static final int MAX_INFLIGHT_APPENDS = 64;
 
@@ -214,7 +211,7 @@ public final class ReplicaOpener {
                 config.writeCaching(),
                 config.producerIdExpirationMs(),
                 MAX_PRODUCER_IDS,
-                TAIL_CACHE_BYTES);
+                LogConfig.DEFAULT.cacheBytes());
     }
 
     private OpenResult openLog(

@@ -10,7 +10,7 @@ package io.flotilla.log.model;
  * @param writeCaching {@code write.caching}: entries count as durable once written, before they are synced; configurations do not
  * @param producerIdExpirationMs {@code producer.id.expiration.ms}: an idempotent producer silent for so long is forgotten
  * @param maxProducerIds most idempotent producers remembered; past it the one silent for longest is forgotten
- * @param cacheBytes committed batches kept in memory, while there are appends, for readers at the end of the log, in bytes
+ * @param cacheBytes the most bytes that the log keeps in memory for readers at its end
  */
 public record LogConfig(
         int segmentBytes,
@@ -22,7 +22,7 @@ public record LogConfig(
         int maxProducerIds,
         int cacheBytes) {
     public static final LogConfig DEFAULT =
-            new LogConfig(1 << 30, 7L * 24 * 3600 * 1000, 4096, 60_000, false, 24L * 3600 * 1000, 100_000, 4 << 20);
+            new LogConfig(1 << 30, 7L * 24 * 3600 * 1000, 4096, 60_000, false, 24L * 3600 * 1000, 100_000, 8 << 20);
 
     public LogConfig {
         if (segmentBytes < 1024

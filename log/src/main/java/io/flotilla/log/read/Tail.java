@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The end of a log, in memory: everything that is not durable yet, and some of what came before it, for readers that keep up.
+ * The end of a log, in memory: everything that is not durable yet, and as much before it as the readers that keep up ask for.
  * A ring of chunks in index order; it owns one reference to each buffer. Not thread-safe.
  */
 public final class Tail {
@@ -20,6 +20,8 @@ public final class Tail {
 
     /** The memory that all tails of the directory keep alive. */
     private final TailCache shared;
+
+    private final ReadDemand demand = new ReadDemand();
 
     private TailChunk[] ring = new TailChunk[INITIAL_CHUNKS];
     private int head;
@@ -79,26 +81,47 @@ public final class Tail {
             ring = larger;
             head = 0;
         }
+        if (size == 0) {
+            shared.countTails(1);
+        }
         ring[(head + size++) % ring.length] = chunk;
         bytes += chunk.size();
         shared.add(chunk);
     }
 
+    /** A reader has started so many indexes before the first uncommitted one, among the recent entries. */
+    public void demand(long indexes) {
+        demand.read(indexes);
+    }
+
+    /** To be called every few seconds in which the log has grown. Readers that stay away for two such periods no longer count. */
+    public void ageDemand() {
+        demand.nextPeriod();
+    }
+
     /**
      * Lets go of the oldest durable chunks while more is held than wanted.
      *
-     * @param maxCommitted bytes to hold of what is committed
+     * @param maxCommitted the most bytes to hold for readers of what is committed
      */
     public void trim(long durableIndex, long committedIndex, long maxCommitted) {
-        long wantedCommitted = shared.keepsCommitted() ? maxCommitted : 0;
-        long wantedUncommitted = shared.keepsUncommitted() ? MOST_UNCOMMITTED_BYTES : 0;
         while (size > 0 && get(0).lastIndex() <= durableIndex) {
-            long wanted = get(0).lastIndex() <= committedIndex ? wantedCommitted : wantedUncommitted;
-            if (bytes <= wanted) {
+            long distance = committedIndex - get(0).lastIndex();
+            if (distance < 0 ? keepsUncommitted() : bytes <= maxCommitted && keepsCommitted(distance)) {
                 return;
             }
             removeOldest();
         }
+    }
+
+    private boolean keepsUncommitted() {
+        return bytes <= MOST_UNCOMMITTED_BYTES && shared.keepsUncommitted();
+    }
+
+    /** A log with any reader keeps a small tail, which covers a late reader of a few small batches. */
+    private boolean keepsCommitted(long distance) {
+        long wanted = demand.indexes();
+        return (distance < wanted || wanted > 0 && bytes <= TailCache.SMALL_BYTES) && shared.keepsCommitted(bytes);
     }
 
     /** Frees the space that a backlog took, if no chunk is left. */
@@ -174,6 +197,9 @@ public final class Tail {
     }
 
     private void uncount(TailChunk chunk) {
+        if (size == 0) {
+            shared.countTails(-1);
+        }
         bytes -= chunk.size();
         shared.remove(chunk);
     }

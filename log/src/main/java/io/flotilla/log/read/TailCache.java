@@ -3,6 +3,7 @@ package io.flotilla.log.read;
 import io.flotilla.log.buffer.SharedBuffers;
 import io.flotilla.log.buffer.Slices;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,8 +16,8 @@ public final class TailCache {
     /** Each chunk counts this much more. It takes 100 bytes of heap, so tiny batches would fill the heap first. */
     private static final int CHUNK_OVERHEAD_BYTES = 512;
 
-    /** A larger chunk leaves its tail when it is committed, so it rarely outlives the rest of its buffer. */
-    private static final int SMALL_CHUNK_BYTES = 64 << 10;
+    /** A tail up to this size is evicted last. A larger chunk leaves early when memory is short, and so needs no copy. */
+    static final int SMALL_BYTES = 64 << 10;
 
     /** An even load wastes less than this, and so needs no copies. */
     private static final long TOLERATED_WASTE_BYTES = 16L << 20;
@@ -26,6 +27,9 @@ public final class TailCache {
 
     /** The part of {@link #bytes} that lies in the chunks' buffers, but in no chunk. */
     private final AtomicLong wastedBytes = new AtomicLong();
+
+    /** The tails that hold any chunk. */
+    private final AtomicInteger tails = new AtomicInteger();
 
     private volatile long limitBytes = 128L << 20;
 
@@ -44,7 +48,7 @@ public final class TailCache {
      * with the busy one's old requests.
      */
     ByteBuf compactIfWasteful(ByteBuf batches) {
-        long tolerated = batches.readableBytes() <= SMALL_CHUNK_BYTES
+        long tolerated = batches.readableBytes() <= SMALL_BYTES
                 ? Math.min(TOLERATED_WASTE_BYTES, limitBytes / 4)
                 : 2 * limitBytes;
         return wastedBytes.get() > tolerated ? Slices.compact(batches) : batches;
@@ -63,8 +67,21 @@ public final class TailCache {
         wastedBytes.addAndGet((long) chunk.size() - freed);
     }
 
-    boolean keepsCommitted() {
-        return bytes.get() <= limitBytes;
+    void countTails(int change) {
+        tails.addAndGet(change);
+    }
+
+    /**
+     * Whether a tail of this size may keep committed batches. Only its own log can trim a tail, so the cache does that early and in
+     * stages: first the tails above an equal share, then all but the small ones. Busy logs therefore never evict quiet ones.
+     */
+    boolean keepsCommitted(long tailBytes) {
+        long used = bytes.get();
+        long eighth = limitBytes / 8;
+        if (tailBytes <= SMALL_BYTES) {
+            return used <= limitBytes;
+        }
+        return used <= 6 * eighth || (used <= 7 * eighth && tailBytes * tails.get() <= 6 * eighth);
     }
 
     /** Followers still need these batches, so they go last. Without a limit, many stalled partitions would take all memory. */

@@ -46,6 +46,7 @@ class TailMemoryTest {
             TailChunk large = add(busy, frame, smallBytes, FRAME_BYTES - smallBytes);
             assertThat(Slices.backing(large.bytes())).isSameAs(Slices.backing(frame));
             frame.release();
+            quiet.demand(index);
             quiet.trim(index, index, 1 << 20);
             busy.trim(index, index, 0);
 
