@@ -165,6 +165,19 @@ public abstract class LogView implements StoredRecords {
         return Math.min(unstable, offsetAfter(state.committedIndex()));
     }
 
+    /**
+     * A running count of the bytes before the high watermark. Only differences mean anything: the difference between two readings is at
+     * least the size of the records that were committed in between. Installing a snapshot starts the count again.
+     */
+    public long committedBytes() {
+        return state.committedBytes();
+    }
+
+    /** The same count as {@link #committedBytes}, at the last stable offset. */
+    public long stableBytes() {
+        return Math.min(state.committedBytes(), state.transactions().firstUnstableBytes());
+    }
+
     @Override
     public List<SegmentInfo> segments() {
         List<SegmentInfo> result = new ArrayList<>();

@@ -434,6 +434,8 @@ public final class Replica extends ReplicaView {
         wake();
         highWatermark = log.offsetAfter(log.committedIndex());
         lastStableOffset = rules.lastStableOffset(log.lastStableOffset(), highWatermark);
+        committedBytes = log.committedBytes();
+        stableBytes = log.stableBytes();
         logStartOffset = log.logStartOffset();
         stateChanged();
         if (!hasManifest && log.manifest().isUsed()) {

@@ -52,6 +52,10 @@ public abstract class ReplicaView implements LedPartition {
     /** Written after the high watermark, so a thread that reads it first never finds it above that. */
     volatile long lastStableOffset;
 
+    // Written after the two offsets.
+    volatile long committedBytes;
+    volatile long stableBytes;
+
     volatile int openTransactions;
     volatile long oldestTransactionMs = Long.MAX_VALUE;
     volatile long logStartOffset;
@@ -183,6 +187,14 @@ public abstract class ReplicaView implements LedPartition {
     /** First offset that {@code read_committed} must not read here. At most what a later call of {@link #highWatermark} returns. */
     public final long lastStableOffset() {
         return lastStableOffset;
+    }
+
+    /**
+     * The running count of bytes at the last stable offset or at the high watermark; see {@link PartitionLog#committedBytes}. A later
+     * call for that offset returns at least the offset that this count belongs to.
+     */
+    public final long readableBytes(boolean stable) {
+        return stable ? stableBytes : committedBytes;
     }
 
     /** How many transactions had no marker at the last commit. */

@@ -35,6 +35,9 @@ final class ChunkReader {
     /** Reading from the chunk's start again would return no more. */
     private boolean full;
 
+    /** The replica's count of readable bytes when the last read began. */
+    private long readableBytesAtRead;
+
     /** Nobody has had the chunk yet, so it serves even if the log has grown since. */
     private boolean fresh;
 
@@ -77,6 +80,20 @@ final class ChunkReader {
         return chunk;
     }
 
+    /** Whether the last read, with all that has become readable since, has fewer bytes from an offset on. Reads nothing. */
+    boolean lacksBytes(long offset, int minBytes, boolean committedOnly) {
+        if (chunk == null || full || readCommitted != committedOnly || !chunk.holds(offset)) {
+            return false;
+        }
+        long added = replica.readableBytes(committedOnly) - readableBytesAtRead;
+        if (added < 0 || chunk.bytesFrom(offset) + added >= minBytes) {
+            return false;
+        }
+        usedSinceTick = true;
+        fresh = false;
+        return true;
+    }
+
     Acquired obstacle() {
         if (failure == null) {
             return Acquired.Later.READING;
@@ -95,6 +112,7 @@ final class ChunkReader {
 
     private void read(long offset) {
         int maxBytes = memory.usedBytes() < memory.limitBytes() / 3 ? CHUNK_BYTES : SMALL_CHUNK_BYTES;
+        readableBytesAtRead = replica.readableBytes(readCommitted);
         CompletableFuture<ReadResult> read = readCommitted
                 ? replica.reads().readStable(offset, maxBytes, true)
                 : replica.reads().read(offset, maxBytes, true);

@@ -87,6 +87,9 @@ final class Deliveries {
         }
         while (hasAcquirable(config)) {
             long offset = window.nextAcquirable();
+            if (reader.lacksBytes(offset, demand.minBytes(), config.readCommitted())) {
+                break;
+            }
             Chunk chunk = reader.get(offset, window.end(), demand, config.readCommitted());
             if (chunk == null) {
                 return reader.obstacle();

@@ -36,6 +36,9 @@ public final class Transactions {
 
         private long markerOffset = NO_MARKER;
 
+        /** The log's appended bytes before the first batch. One that began before the log was opened may be arbitrarily far back. */
+        private long bytesBefore = Long.MIN_VALUE / 2;
+
         private Undecided(long producerId, long firstOffset, long startedMs) {
             this.producerId = producerId;
             this.firstOffset = firstOffset;
@@ -61,6 +64,20 @@ public final class Transactions {
     /** Returns the first offset of the oldest undecided transaction, or {@link Long#MAX_VALUE}. */
     public long firstUnstableOffset() {
         return undecided.isEmpty() ? Long.MAX_VALUE : undecided.firstKey();
+    }
+
+    /** Returns the log's appended bytes before {@link #firstUnstableOffset}, or {@link Long#MAX_VALUE}. */
+    public long firstUnstableBytes() {
+        Undecided first = undecided.isEmpty() ? null : undecided.get(undecided.firstKey());
+        return first == null ? Long.MAX_VALUE : first.bytesBefore;
+    }
+
+    /** Notes the log's appended bytes before a batch, if that batch has opened its producer's transaction. */
+    public void locate(long producerId, long baseOffset, long bytesBefore) {
+        Undecided transaction = open.get(producerId);
+        if (transaction != null && transaction.firstOffset == baseOffset) {
+            transaction.bytesBefore = bytesBefore;
+        }
     }
 
     /** Whether a producer has a transaction without a marker. */

@@ -124,6 +124,11 @@ public final class LogState {
         return appendedBytes;
     }
 
+    /** The part of {@link #appendedBytes} that came before the first uncommitted batch. */
+    public long committedBytes() {
+        return uncommitted.committedBytes(appendedBytes);
+    }
+
     /** How far compaction has come. */
     public CompactionMarks compaction() {
         return compaction;
@@ -224,9 +229,10 @@ public final class LogState {
         RaftEntryBatch raftEntry = batch.isRaftEntry() ? RaftEntryBatch.parse(batch) : null;
         Segment active = active();
         long firstIndex = lastIndex + 1;
+        long bytesBefore = appendedBytes;
         appendedBytes += batch.sizeInBytes();
         if (firstIndex > committedIndex) {
-            uncommitted.add(firstIndex, active);
+            uncommitted.add(firstIndex, active, bytesBefore);
         }
         termStarts.append(batch.partitionLeaderEpoch(), firstIndex, endOffset);
         if (raftEntry != null) {
@@ -239,6 +245,9 @@ public final class LogState {
         lastIndex += batch.offsetCount();
         endOffset = batch.nextOffset();
         producers.append(batch, lastIndex, committedIndex, nowMs);
+        if (batch.isTransactional()) {
+            transactions().locate(batch.producerId(), batch.baseOffset(), bytesBefore);
+        }
         active.appendRecords(
                 batch.sizeInBytes(), batch.lastOffset(), batch.latestTimestamp(), config.indexIntervalBytes(), nowMs);
         if (batch.recordCount() > 0) {

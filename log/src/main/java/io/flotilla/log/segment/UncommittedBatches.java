@@ -7,8 +7,8 @@ import java.util.Arrays;
  * thread-safe.
  */
 final class UncommittedBatches {
-    /** Longs per batch: first index, position, and the segment's largest timestamp and its offset before the batch. */
-    private static final int STRIDE = 4;
+    /** Longs per batch: first index, position, the segment's largest timestamp and its offset before the batch, and the bytes appended before it. */
+    private static final int STRIDE = 5;
 
     private static final int INITIAL = 2;
 
@@ -16,7 +16,7 @@ final class UncommittedBatches {
     private int head;
     private int size;
 
-    void add(long firstIndex, Segment segment) {
+    void add(long firstIndex, Segment segment, long appendedBytes) {
         if (size * STRIDE == ring.length) {
             grow();
         }
@@ -25,6 +25,7 @@ final class UncommittedBatches {
         ring[at + 1] = segment.size();
         ring[at + 2] = segment.maxTimestamp();
         ring[at + 3] = segment.maxTimestampOffset();
+        ring[at + 4] = appendedBytes;
     }
 
     /**
@@ -82,6 +83,11 @@ final class UncommittedBatches {
 
     long maxTimestampOffsetBefore(int number) {
         return ring[at(number) + 3];
+    }
+
+    /** The bytes that were appended before the first of these batches; {@code appendedBytes} if there is none. */
+    long committedBytes(long appendedBytes) {
+        return size == 0 ? appendedBytes : ring[at(0) + 4];
     }
 
     private int at(int number) {

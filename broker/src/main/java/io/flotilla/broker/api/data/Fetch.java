@@ -3,6 +3,7 @@ package io.flotilla.broker.api.data;
 import io.flotilla.broker.env.ClientLoop;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.FetchMemory;
@@ -11,6 +12,7 @@ import io.flotilla.broker.request.Steps;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.log.loop.TaskBatch;
 import io.flotilla.log.model.ReadResult;
+import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +23,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * One fetch under way. It makes a pass over its session's active partitions. If that finds too little, it waits until a replica changes
- * or time is up, and makes another. Partitions are read one after the other, so that the byte limit holds.
+ * or time is up, and makes another. Partitions are read one after the other, so that the byte limit holds. A fetch that wants more than one
+ * byte first counts what is available, and reads only once that may be enough.
  *
  * <p>It runs on one loop at a time. It wakes on the loop of the replica that changed, moves to the loop of each replica that it reads,
  * and ends on the request's loop. So a commit crosses threads at most once on its way to a waiting consumer.
@@ -61,7 +64,7 @@ final class Fetch {
     private final AtomicReference<State> state = new AtomicReference<>(State.RUNNING);
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    /** What a pass visits. Idle partitions leave it when the fetch waits. */
+    /** What a pass visits. Idle and counted partitions leave it when the fetch waits. */
     private final List<FetchPart> parts = new ArrayList<>();
 
     /** The loop that runs the fetch now. */
@@ -71,6 +74,10 @@ final class Fetch {
     private volatile boolean timerFired;
     private boolean timeUp;
     private int bytes;
+    /** The sum of the partitions' {@linkplain FetchPart#count counts}. */
+    private long countedBytes;
+    /** Partitions with records may have left {@link #parts}. */
+    private boolean hasCounted;
     /** The limit of the answer, lowered whenever the broker is found short of memory. */
     private int maxBytes;
     /** The part of {@link #bytes} that counts against the broker's memory already. */
@@ -125,7 +132,7 @@ final class Fetch {
             }
         }
         if (confirmations.isEmpty()) {
-            readFrom(0);
+            pass();
         } else {
             CompletableFuture.allOf(confirmations.toArray(CompletableFuture[]::new))
                     .thenRun(() -> Steps.take(done, this::nextPass));
@@ -141,7 +148,8 @@ final class Fetch {
 
     private void include(SessionPartition partition) {
         if (partition.part == null) {
-            partition.part = new FetchPart(partition, find(partition.key), reader);
+            Partitions.Found found = find(partition.key);
+            partition.part = new FetchPart(partition, found, reader, nearerReplicas(found));
         }
         if (!partition.part.pending) {
             partition.part.pending = true;
@@ -157,6 +165,20 @@ final class Fetch {
             allowed = Partitions.allows(context.permissions(), Operation.READ, topic, key.topic(), byId);
         }
         return allowed ? partitions.find(topic, byId, key.partition()) : Partitions.Found.DENIED;
+    }
+
+    /** Follows {@link #find}. A partition without a replica in the consumer's rack has no choice to make, and can be parked. */
+    private NodeSet nearerReplicas(Partitions.Found found) {
+        if (found.replica() == null || reader.nearer().isEmpty()) {
+            return NodeSet.EMPTY;
+        }
+        Assignment assignment = topic.assignments().get(found.id().partition());
+        for (int i = 0; i < reader.nearer().size(); i++) {
+            if (assignment.isHostedBy(reader.nearer().get(i))) {
+                return reader.nearer();
+            }
+        }
+        return NodeSet.EMPTY;
     }
 
     /** Asks for another pass, which starts on the given loop if the fetch waits. Any thread. */
@@ -176,7 +198,32 @@ final class Fetch {
         state.set(State.RUNNING);
         includeChanged();
         shrink();
+        pass();
+    }
+
+    private void pass() {
+        if (limits.minBytes() > 1 && count() && keepsWaiting(countedBytes)) {
+            hasCounted = true;
+            await(true);
+            return;
+        }
+        if (hasCounted) {
+            session.active().forEach(this::include);
+            parts.sort(BY_TURN);
+        }
         readFrom(0);
+    }
+
+    /** Updates {@link #countedBytes}. Returns false if a partition has to be read instead. */
+    private boolean count() {
+        for (FetchPart part : parts) {
+            part.check();
+            if (!part.isCountable()) {
+                return false;
+            }
+            countedBytes += part.count();
+        }
+        return true;
     }
 
     /** Goes on with the pass from this partition. */
@@ -233,15 +280,8 @@ final class Fetch {
     }
 
     private void endPass() {
-        long remainingMs = limits.maxWaitMs() - TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos);
-        boolean fired = timerFired;
-        timeUp |= remainingMs <= 0 || fired && parts.stream().anyMatch(FetchPart::isLeaderless);
-        if (!timeUp && bytes < Math.min(limits.minBytes(), maxBytes) && !isUrgent()) {
-            if (timer == null || fired) {
-                timerFired = false;
-                timer = context.loop().schedule(this::onTimer, Math.min(remainingMs, LEADER_CHECK_MS));
-            }
-            await();
+        if (!isUrgent() && keepsWaiting(bytes)) {
+            await(false);
         } else if (loop.equals(context.loop().forClients(Fetch.class))) {
             finish();
         } else {
@@ -249,12 +289,28 @@ final class Fetch {
         }
     }
 
+    /** Whether these are too few bytes, and there is time to wait for more. If so, the timer is set. */
+    private boolean keepsWaiting(long availableBytes) {
+        long remainingMs = limits.maxWaitMs() - TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos);
+        boolean fired = timerFired;
+        timeUp |= remainingMs <= 0 || fired && parts.stream().anyMatch(FetchPart::isLeaderless);
+        if (timeUp || availableBytes >= Math.min(limits.minBytes(), maxBytes)) {
+            return false;
+        }
+        if (timer == null || fired) {
+            timerFired = false;
+            timer = context.loop().schedule(this::onTimer, Math.min(remainingMs, LEADER_CHECK_MS));
+        }
+        return true;
+    }
+
     private void onTimer() {
         timerFired = true;
         wake(context.loop());
     }
 
-    private void await() {
+    /** @param counted whether this pass only counted; its partitions then need no visit until they change, or the fetch reads */
+    private void await(boolean counted) {
         // They are read again with what has come: until then nobody is to pay for them with memory.
         dropRecords();
         TaskBatch tasks = new TaskBatch();
@@ -262,7 +318,7 @@ final class Fetch {
         for (FetchPart part : parts) {
             part.watch(session, tasks);
             part.awaitDownload(downloaded);
-            part.pending = !part.isIdle();
+            part.pending = counted && part.hasRecords() ? part.isLeaderless() : !part.isIdle();
         }
         parts.removeIf(part -> !part.pending);
         tasks.post();

@@ -46,6 +46,12 @@ final class FetchPart {
     /** Where reading ended then: at the last stable offset for {@code read_committed}, else at the high watermark. */
     private long readableEnd;
 
+    /** The replica's running count of bytes at {@link #readableEnd}, or a little less. */
+    private long readableBytes;
+
+    /** What {@link #count} last found available. */
+    private long counted;
+
     /** The version of the replica's state that was looked at. */
     private long seenVersion;
     /** The consumer knows of more than this replica does. */
@@ -67,15 +73,18 @@ final class FetchPart {
 
     private FetchResponse.EpochEndOffset diverging;
     private int readFrom = NearestReplica.LEADER;
+    /** Whether the leader has looked for a nearer replica during this fetch. */
+    private boolean triedNearer;
     /** Whether a quorum has confirmed that what is known here is not out of date; null while it was not asked. */
     private Boolean confirmed;
 
-    FetchPart(SessionPartition wanted, Partitions.Found found, FetchSession.Reader reader) {
+    /** @param nearer the brokers in the consumer's rack that have a replica of the partition */
+    FetchPart(SessionPartition wanted, Partitions.Found found, FetchSession.Reader reader, NodeSet nearer) {
         this.wanted = wanted;
         this.found = found;
         this.readCommitted = reader.readCommitted();
         this.hasRack = reader.hasRack();
-        this.nearer = reader.nearer();
+        this.nearer = nearer;
     }
 
     /** Looks whether this replica can serve what is wanted. */
@@ -97,9 +106,13 @@ final class FetchPart {
     private void check(ReplicaView replica) {
         // Only a leader that has committed in its term knows where the log ends; another replica may simply be behind.
         boolean knowsTheEnd = replica.isLeading();
+        readableBytes = replica.readableBytes(readCommitted);
         long stable = replica.lastStableOffset();
         highWatermark = replica.highWatermark();
         readableEnd = readCommitted ? stable : highWatermark;
+        if (offset() >= readableEnd) {
+            wanted.mark(offset(), readableBytes);
+        }
         ErrorCode epoch = Partitions.checkEpoch(replica, wanted.request.currentLeaderEpoch());
         if (epoch == ErrorCode.UNKNOWN_LEADER_EPOCH && !knowsTheEnd) {
             behind = true;
@@ -122,6 +135,9 @@ final class FetchPart {
      * @param timeUp whether the replica has had all the time to catch up
      */
     void finish(boolean timeUp) {
+        if (records.isReadable()) {
+            wanted.mark(readableEnd, readableBytes); // A consumer that keeps up continues there.
+        }
         if (isLeaderless() && !hasRecords()) {
             error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
         } else if (error == ErrorCode.NONE && behind && timeUp) {
@@ -176,6 +192,28 @@ final class FetchPart {
 
     private long offset() {
         return wanted.request.fetchOffset();
+    }
+
+    // ---- counting
+
+    /** Whether {@link #count} can stand in for a read. It cannot if there is something to tell, or more than one fetch may take. */
+    boolean isCountable() {
+        if (isUrgent() || mayRedirect() && !triedNearer) {
+            return false;
+        }
+        long available = available();
+        return available >= 0 && available <= wanted.request.partitionMaxBytes();
+    }
+
+    /** Returns by how many bytes the available records have grown since the last call. It may overestimate them a little. */
+    long count() {
+        long before = counted;
+        counted = available();
+        return counted - before;
+    }
+
+    private long available() {
+        return hasRecords() ? wanted.bytesUpTo(readableBytes) : 0;
     }
 
     // ---- is it still true?
@@ -246,6 +284,7 @@ final class FetchPart {
             }
         }
         if (!nearer.isEmpty() && replica.isLeading()) {
+            triedNearer = true;
             readFrom = replica.reads().chooseFollower(nearer);
             if (readFrom != NearestReplica.LEADER) {
                 return nothing();
@@ -287,6 +326,9 @@ final class FetchPart {
         if (result instanceof ReadResult.Batches batches) {
             records = batches.bytes();
             full = batches.full();
+            if (records.isReadable() && !full) {
+                wanted.mark(offset(), readableBytes - records.readableBytes());
+            }
             return isLoneEmptyBatch() ? 0 : records.readableBytes();
         }
         if (result instanceof ReadResult.Tiered tiered) {

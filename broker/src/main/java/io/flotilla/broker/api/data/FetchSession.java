@@ -44,7 +44,7 @@ final class FetchSession {
     private static final Comparator<SessionPartition> BY_TURN = Comparator.comparingLong(partition -> partition.turn);
 
     /** A {@link SessionPartition} with its key, request, entry and watch, but without the topic's name. */
-    private static final int PARTITION_BYTES = 280;
+    private static final int PARTITION_BYTES = 296;
 
     /** A session without partitions, with its collections and its entry in the cache. */
     private static final int SESSION_BYTES = 640;

@@ -50,6 +50,11 @@ final class SessionPartition {
     private long sentLastStable = -1;
     private long sentLogStart = -1;
 
+    /** An offset, or -1, and at most the replica's {@linkplain ReplicaView#readableBytes count of bytes} before it. */
+    private long markedOffset = -1;
+
+    private long markedBytes;
+
     SessionPartition(Key key, FetchRequest.Partition request) {
         this.key = key;
         this.request = request;
@@ -68,6 +73,17 @@ final class SessionPartition {
         sentLastStable = answer.lastStableOffset();
         sentLogStart = answer.logStartOffset();
         return news;
+    }
+
+    /** Remembers the count of bytes before an offset, so that a fetch from there can tell what is available without reading it. */
+    void mark(long offset, long bytesBefore) {
+        markedOffset = offset;
+        markedBytes = bytesBefore;
+    }
+
+    /** Returns the bytes from the fetch offset up to this count, or a negative number if only a read can tell. */
+    long bytesUpTo(long readableBytes) {
+        return markedOffset == request.fetchOffset() ? readableBytes - markedBytes : -1;
     }
 
     void countRead(ConnectionUsage usage, int bytes, long nowNanos) {

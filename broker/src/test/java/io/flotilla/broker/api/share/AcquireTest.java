@@ -150,6 +150,20 @@ final class AcquireTest extends ShareFixture {
     }
 
     @Test
+    void aFetchThatWaitsForManyBytesDoesNotRereadThemAtEachCommit() {
+        cluster.replica(leader).directory().cache().setLimit(1);
+        Member member = new Member();
+        var waiting = member.send(member.request().minBytes(10_000));
+        long before = cluster.broker(leader).files.bytesRead();
+        for (int i = 0; !waiting.isDone(); i++) {
+            assertThat(i).isLessThan(10);
+            cluster.produce(leader, Batches.of("x".repeat(1_000)));
+        }
+        assertThat(ranges(waiting)).containsExactly("0-9#1");
+        assertThat(cluster.broker(leader).files.bytesRead() - before).isLessThan(25_000);
+    }
+
+    @Test
     void aGroupStartsAtTheEndByDefaultAndTheNextLeaderKeepsThatStart() {
         config.clear();
         produce(2);

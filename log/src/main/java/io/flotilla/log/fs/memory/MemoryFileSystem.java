@@ -103,6 +103,7 @@ public final class MemoryFileSystem implements FileSystem {
     private final TreeSet<Path> locks = new TreeSet<>();
     private Faults faults = Faults.none();
     private long capacity = Long.MAX_VALUE;
+    private long bytesRead;
     private LongSupplier clock = () -> Long.MAX_VALUE;
     /** Counts power losses and crashes: handles and locks of an earlier life are void. */
     private int life;
@@ -117,6 +118,11 @@ public final class MemoryFileSystem implements FileSystem {
     /** Files opened from now on make renames fail as on Windows ({@link FileInUseException}). */
     public synchronized void protectOpenFiles() {
         protectsOpenFiles = true;
+    }
+
+    /** The bytes that all reads have returned so far. */
+    public synchronized long bytesRead() {
+        return bytesRead;
     }
 
     /** Makes operations fail from now on. */
@@ -451,7 +457,9 @@ public final class MemoryFileSystem implements FileSystem {
         public int read(ByteBuffer target, long position) throws IOException {
             synchronized (MemoryFileSystem.this) {
                 check(Operation.READ);
-                return file.read(target, position);
+                int bytes = file.read(target, position);
+                bytesRead += bytes;
+                return bytes;
             }
         }
 
