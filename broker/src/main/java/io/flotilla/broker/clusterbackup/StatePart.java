@@ -107,7 +107,7 @@ record StatePart<T>(
                             .value(entry.getValue())
                             .build())
                     .toList();
-            var outcome = controller.alterConfigs(new IncrementalAlterConfigsRequest(
+            var outcome = controller.restoreConfigs(new IncrementalAlterConfigsRequest(
                     List.of(new IncrementalAlterConfigsRequest.Resource(resource.type(), resource.name(), configs)),
                     false));
             records.addAll(outcome.records());

@@ -1,9 +1,11 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.Feature;
+import io.flotilla.broker.metadata.MetadataSize;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.security.AclRecords;
@@ -31,9 +33,11 @@ public final class AclChanges {
     public static final int MAX_CHANGES = 10_000;
 
     private final MetadataState state;
+    private final Growth growth;
     private final SortedSet<Acl> changed = new TreeSet<>();
 
-    AclChanges(MetadataState state) {
+    AclChanges(MetadataState state, Growth growth) {
+        this.growth = growth;
         this.state = state;
     }
 
@@ -49,6 +53,18 @@ public final class AclChanges {
             } catch (Refusal refusal) {
                 results.add(new CreateAclsResponse.Result(refusal.code(), refusal.getMessage()));
             }
+        }
+        try {
+            growth.admit(
+                    MetadataSize.Kind.ACLS,
+                    changed.stream()
+                            .mapToLong(acl -> MetadataSize.growth(state, AclRecords.of(acl, false)))
+                            .sum());
+        } catch (Refusal refusal) {
+            // The whole request fails: its allowances may be safe only together with its denials.
+            var refused = new CreateAclsResponse.Result(refusal.code(), refusal.getMessage());
+            results.replaceAll(result -> result.errorCode() == ErrorCode.NONE.code() ? refused : result);
+            changed.clear();
         }
         return new Outcome<>(records(false), new CreateAclsResponse(0, results));
     }

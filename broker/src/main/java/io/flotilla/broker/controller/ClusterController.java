@@ -5,6 +5,8 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.properties.LogProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.budget.Growth;
+import io.flotilla.broker.controller.budget.MetadataBudget;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.controller.rules.RuleTotals;
 import io.flotilla.broker.controller.rules.TopicPolicy;
@@ -13,6 +15,7 @@ import io.flotilla.broker.coordinator.StateMachine;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.InternalTopic;
+import io.flotilla.broker.metadata.LeaderMetadata;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.MetadataState;
@@ -70,7 +73,8 @@ import java.util.random.RandomGenerator;
  * one, with an error code each, and all of its records are one atomic batch.
  */
 public final class ClusterController implements StateMachine {
-    private final MetadataLoader loader = new MetadataLoader();
+    private final LeaderMetadata metadata;
+    private final MetadataBudget budget;
     private final int term;
     private final Timers timers;
     private final BrokerConfig config;
@@ -80,8 +84,8 @@ public final class ClusterController implements StateMachine {
     private final Supplier<List<LogId>> logs;
     private final boolean disksIgnoreCase;
 
-    /** Always the loader's; a snapshot replaces it while the machine loads. */
-    private MetadataState state = loader.state();
+    /** Always the loader's, which replaces it with another object now and then. */
+    private MetadataState state;
 
     private Runnable onLoaded = () -> {};
     private boolean isLoaded;
@@ -96,6 +100,7 @@ public final class ClusterController implements StateMachine {
      * @param random where identifiers come from
      * @param logs those on this broker's disks, by which metadata begins anew that was lost
      * @param disksIgnoreCase whether this broker's disks ignore case; the controller assumes that the others' are alike
+     * @param committed the loader of this broker's image
      */
     public ClusterController(
             int term,
@@ -105,7 +110,12 @@ public final class ClusterController implements StateMachine {
             Liveness liveness,
             RandomGenerator random,
             Supplier<List<LogId>> logs,
-            boolean disksIgnoreCase) {
+            boolean disksIgnoreCase,
+            MetadataLoader committed,
+            MetadataBudget budget) {
+        this.metadata = new LeaderMetadata(committed);
+        this.state = committed.state();
+        this.budget = budget;
         this.term = term;
         this.timers = timers;
         this.config = config;
@@ -119,8 +129,8 @@ public final class ClusterController implements StateMachine {
     @Override
     public void replay(Record record) {
         ConfigLayers before = isLoaded ? layers() : null;
-        loader.replayInSteps(record);
-        state = loader.state();
+        metadata.replay(record);
+        state = metadata.loader().state();
         if (before != null && !before.equals(layers())) {
             startCountingTopics();
         }
@@ -128,9 +138,9 @@ public final class ClusterController implements StateMachine {
 
     @Override
     public boolean continueReplay() {
-        loader.step();
-        state = loader.state();
-        return loader.hasSteps();
+        metadata.loader().step();
+        state = metadata.loader().state();
+        return metadata.loader().hasSteps();
     }
 
     @Override
@@ -140,10 +150,15 @@ public final class ClusterController implements StateMachine {
             throw new IllegalStateException("This replica of the cluster metadata lacks both the old log and a complete"
                     + " snapshot. Recover __cluster_metadata-0 from another broker");
         }
+        if (state.offset >= endOffset) {
+            throw new IllegalStateException("This broker has read metadata that its log no longer has. Restart it");
+        }
     }
 
     @Override
     public void loaded() {
+        metadata.loaded();
+        state = metadata.loader().state();
         isLoaded = true;
         onLoaded.run();
         startCountingTopics();
@@ -174,8 +189,14 @@ public final class ClusterController implements StateMachine {
         return new Outcome<>(isKnown ? List.of(RecordType.encode(pause)) : List.of(), null);
     }
 
-    /** Appends a snapshot if {@link MetadataLoader#isSnapshotDue one is due}. */
+    /** Appends a snapshot if {@link MetadataLoader#isSnapshotDue one is due}. First drops the objects that the image has too. */
     public Outcome<Void> snapshotIfDue(long nowMs) {
+        metadata.shareCommitted();
+        MetadataLoader loader = metadata.loader();
+        state = loader.state();
+        if (totals != null) {
+            totals.follow(state.image());
+        }
         boolean isDue = loader.isSnapshotDue(
                 config.get(StorageProperties.METADATA_SNAPSHOT_BYTES),
                 config.get(StorageProperties.METADATA_SNAPSHOT_INTERVAL_MS),
@@ -185,7 +206,7 @@ public final class ClusterController implements StateMachine {
 
     /** The offset at which the last snapshot starts, or -1. Like every response, it leaves only once that snapshot is committed. */
     public Outcome<Long> snapshotOffset() {
-        return Outcome.read(loader.snapshotOffset());
+        return Outcome.read(metadata.loader().snapshotOffset());
     }
 
     /** What this machine knows, committed or about to be. */
@@ -234,23 +255,24 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request) {
-        return createTopics(request, MutationQuota.unlimited());
+        return createTopics(request, Permissions.ALL, MutationQuota.unlimited());
     }
 
-    public Outcome<CreateTopicsResponse> createTopics(CreateTopicsRequest request, MutationQuota quota) {
-        return topicCreation().create(request, quota, policy());
+    public Outcome<CreateTopicsResponse> createTopics(
+            CreateTopicsRequest request, Permissions sender, MutationQuota quota) {
+        return topicCreation(growth(sender)).create(request, quota, policy());
     }
 
     /** Creates a topic whose partitions have their base in the object store. */
     public Outcome<CreateTopicsResponse.Topic> restoreTopic(
             CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly) {
-        return restoreTopic(topic, restore, validateOnly, false);
+        return topicCreation(Growth.UNLIMITED).restore(topic, restore, validateOnly, TopicPolicy.NONE);
     }
 
-    /** With {@code underRules}, the topic must pass the topic rules like a new one. */
+    /** Restores a topic for a team. It must pass the topic rules and fit the metadata's budget, like a new one. */
     public Outcome<CreateTopicsResponse.Topic> restoreTopic(
-            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly, boolean underRules) {
-        return topicCreation().restore(topic, restore, validateOnly, underRules ? policy() : TopicPolicy.NONE);
+            CreateTopicsRequest.Topic topic, ClusterRestoreRecord restore, boolean validateOnly, Permissions team) {
+        return topicCreation(growth(team)).restore(topic, restore, validateOnly, policy());
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
@@ -288,16 +310,17 @@ public final class ClusterController implements StateMachine {
 
     /** The commands with which mirror links follow their sources, for one command. */
     public MirrorUpdates mirrorUpdates() {
-        return new MirrorUpdates(state, config, defaults(), layers(), liveness, this::topicCreation);
+        Growth growth = growth(Permissions.ALL);
+        return new MirrorUpdates(state, config, defaults(), layers(), liveness, growth, () -> topicCreation(growth));
     }
 
     /** The commands that change ACLs, for one request. */
-    public AclChanges acls() {
-        return new AclChanges(state);
+    public AclChanges acls(Permissions sender) {
+        return new AclChanges(state, growth(sender));
     }
 
-    public Outcome<AlterClientQuotasResponse> alterClientQuotas(AlterClientQuotasRequest request) {
-        return new QuotaChanges(state).alter(request);
+    public Outcome<AlterClientQuotasResponse> alterClientQuotas(AlterClientQuotasRequest request, Permissions sender) {
+        return new QuotaChanges(state, growth(sender)).alter(request);
     }
 
     public Outcome<AlterPartitionReassignmentsResponse> alterReassignments(AlterPartitionReassignmentsRequest request) {
@@ -320,7 +343,7 @@ public final class ClusterController implements StateMachine {
     /** Also checks the rights that depend on what changes, among them those on the topics that each share group has read. */
     public Outcome<AlterConfigsResponse> alterConfigs(
             AlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
-        return new ConfigChanges(state, layers(), sender, sourceTopics, policy()).replace(request);
+        return new ConfigChanges(state, layers(), sender, sourceTopics, policy(), growth(sender)).replace(request);
     }
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(IncrementalAlterConfigsRequest request) {
@@ -329,7 +352,13 @@ public final class ClusterController implements StateMachine {
 
     public Outcome<IncrementalAlterConfigsResponse> alterConfigs(
             IncrementalAlterConfigsRequest request, Permissions sender, Map<String, Set<UUID>> sourceTopics) {
-        return new ConfigChanges(state, layers(), sender, sourceTopics, policy()).change(request);
+        return new ConfigChanges(state, layers(), sender, sourceTopics, policy(), growth(sender)).change(request);
+    }
+
+    /** Sets what a backup has. The metadata's budget does not apply, because a refusal would lose the settings. */
+    public Outcome<IncrementalAlterConfigsResponse> restoreConfigs(IncrementalAlterConfigsRequest request) {
+        return new ConfigChanges(state, layers(), Permissions.ALL, Map.of(), policy(), Growth.UNLIMITED)
+                .change(request);
     }
 
     public Outcome<DescribeTopicRulesResponse> describeTopicRules() {
@@ -338,14 +367,14 @@ public final class ClusterController implements StateMachine {
 
     /** Changes SCRAM credentials; {@code newKey} is secret random bytes, for a cluster that gets its first user. */
     public Outcome<AlterUserScramCredentialsResponse> alterUsers(
-            AlterUserScramCredentialsRequest request, byte[] newKey) {
-        return new ScramChanges(state, newKey).alter(request);
+            AlterUserScramCredentialsRequest request, byte[] newKey, Permissions sender) {
+        return new ScramChanges(state, newKey, growth(sender)).alter(request);
     }
 
     /** Like {@link #alterUsers}, but only in a cluster that has never had a user. */
     public Outcome<AlterUserScramCredentialsResponse> initializeUsers(
             AlterUserScramCredentialsRequest request, byte[] newKey) {
-        return new ScramChanges(state, newKey).initialize(request);
+        return new ScramChanges(state, newKey, Growth.UNLIMITED).initialize(request);
     }
 
     private BrokerRegistration registration() {
@@ -356,8 +385,12 @@ public final class ClusterController implements StateMachine {
         return new TopicDefaults(state, config, internalTopics);
     }
 
-    private TopicCreation topicCreation() {
-        return new TopicCreation(state, config, defaults(), layers(), liveness, random, disksIgnoreCase);
+    private TopicCreation topicCreation(Growth growth) {
+        return new TopicCreation(state, config, defaults(), layers(), liveness, random, disksIgnoreCase, growth);
+    }
+
+    private Growth growth(Permissions sender) {
+        return budget.growth(state.image(), sender);
     }
 
     private TopicPolicy policy() {

@@ -5,6 +5,7 @@ import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Property;
 import io.flotilla.broker.config.read.ValueType;
+import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.rules.ConfigRules;
 import io.flotilla.broker.controller.rules.DeadLetterRules;
 import io.flotilla.broker.controller.rules.Duplicates;
@@ -68,6 +69,7 @@ final class ConfigChanges {
     private final ConfigLayers layers;
     private final Permissions sender;
     private final TopicPolicy policy;
+    private final Growth growth;
     private final ConfigRules rules = new ConfigRules();
     private final SubscriptionRules subscriptions;
     private final TableClaims tables;
@@ -80,7 +82,9 @@ final class ConfigChanges {
             ConfigLayers layers,
             Permissions sender,
             Map<String, Set<UUID>> sourceTopics,
-            TopicPolicy policy) {
+            TopicPolicy policy,
+            Growth growth) {
+        this.growth = growth;
         this.policy = policy;
         this.sender = sender;
         this.state = state;
@@ -169,6 +173,7 @@ final class ConfigChanges {
             ProtectionRules.check(after, state.features);
             NewSettings added = new NewSettings(resource, before, after);
             added.requireReadable(state.features);
+            growth.admit(resource, before, after);
             if (resource.type() == ConfigResource.TOPIC) {
                 TopicPolicy.Approval approval = policy.checkSettings(state.topicsByName.get(resource.name()), after);
                 tables.take(resource.name(), before, after);

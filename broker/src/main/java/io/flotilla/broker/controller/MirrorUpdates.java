@@ -6,12 +6,15 @@ import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.config.properties.RetentionHold;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.budget.Growth;
+import io.flotilla.broker.controller.budget.ReplicaCapacity;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.controller.rules.TopicPolicy;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.broker.metadata.MetadataSize;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.TopicInfo;
@@ -64,6 +67,7 @@ public final class MirrorUpdates {
     private final TopicDefaults defaults;
     private final ConfigLayers layers;
     private final Liveness liveness;
+    private final Growth growth;
     private final Supplier<TopicCreation> creations;
 
     /**
@@ -79,7 +83,9 @@ public final class MirrorUpdates {
             TopicDefaults defaults,
             ConfigLayers layers,
             Liveness liveness,
+            Growth growth,
             Supplier<TopicCreation> creations) {
+        this.growth = growth;
         this.state = state;
         this.config = config;
         this.defaults = defaults;
@@ -160,15 +166,15 @@ public final class MirrorUpdates {
             return Outcome.read(Optional.empty());
         }
         try {
-            List<ClusterPartitionsRecord.Partition> added = new PartitionPlanner(state, config, layers, liveness)
-                            .place(
-                                    topic.targets(),
-                                    count - topic.partitions(),
-                                    topic.targets().get(0).size(),
-                                    topic.configs())
-                            .stream()
-                            .map(ClusterPartitionsRecord.Partition::new)
-                            .toList();
+            List<List<Integer>> placed = new PartitionPlanner(state, config, layers, liveness)
+                    .place(
+                            topic.targets(),
+                            count - topic.partitions(),
+                            topic.targets().get(0).size(),
+                            topic.configs());
+            new ReplicaCapacity(state, config).admit(placed);
+            List<ClusterPartitionsRecord.Partition> added =
+                    placed.stream().map(ClusterPartitionsRecord.Partition::new).toList();
             // The mirror's record comes first, so that no image shows the new partitions as writable.
             return new Outcome<>(
                     List.of(
@@ -190,7 +196,7 @@ public final class MirrorUpdates {
                 .map(entry -> new AlterConfigsRequest.Config(entry.getKey(), entry.getValue()))
                 .toList();
         Outcome<AlterConfigsResponse> changed = new ConfigChanges(
-                        state, layers, Permissions.ALL, Map.of(), TopicPolicy.NONE)
+                        state, layers, Permissions.ALL, Map.of(), TopicPolicy.NONE, growth)
                 .replace(new AlterConfigsRequest(
                         List.of(new AlterConfigsRequest.Resource(ConfigResource.TOPIC, topic.name(), wanted)), false));
         return new Outcome<>(
@@ -275,6 +281,7 @@ public final class MirrorUpdates {
         SortedSet<Acl> gone = new TreeSet<>(state.aclsOf(link.name()));
         gone.removeIf(source::contains);
         withhold(frozen, added, gone, skipped);
+        withholdUnlessFitting(link, added, gone, skipped);
         List<Acl> removed = removable(gone, added, skipped);
         // What restricts comes first, so that no part of the change grants more than the whole.
         Stream<ClusterAclRecord> changes = Stream.of(
@@ -308,6 +315,25 @@ public final class MirrorUpdates {
                         "delete it if that applies here too")));
         added.removeIf(held);
         gone.removeIf(frozen::contains);
+    }
+
+    /** While the additions do not fit the metadata's budget, only revocations go on, because they cannot grant too much. */
+    private void withholdUnlessFitting(
+            MirrorLink link, List<Acl> added, Set<Acl> gone, List<MirroredAcls.Skipped> skipped) {
+        try {
+            growth.admit(
+                    MetadataSize.Kind.ACLS,
+                    added.stream()
+                            .mapToLong(acl -> MetadataSize.growth(state, AclRecords.added(acl, link.name())))
+                            .sum());
+        } catch (Refusal refusal) {
+            skipped.add(new MirroredAcls.Skipped(
+                    "*",
+                    "the source's new ACLs do not fit the cluster metadata",
+                    "see `flotilla cluster health`, and free metadata or add heap"));
+            added.clear();
+            gone.removeIf(acl -> !acl.allows());
+        }
     }
 
     private List<Acl> removable(Set<Acl> gone, List<Acl> added, List<MirroredAcls.Skipped> skipped) {

@@ -2,6 +2,7 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.budget.ReplicaCapacity;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.controller.rules.TopicPolicy;
@@ -27,6 +28,7 @@ import java.util.Set;
 /** Adds partitions to topics. Made for one request. */
 final class PartitionCreation {
     private final MetadataState state;
+    private final ReplicaCapacity capacity;
     private final PartitionPlanner planner;
     private final TopicPolicy policy;
     private final List<MachineRecord> records = new ArrayList<>();
@@ -34,6 +36,7 @@ final class PartitionCreation {
     PartitionCreation(
             MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness, TopicPolicy policy) {
         this.state = state;
+        this.capacity = new ReplicaCapacity(state, config);
         this.planner = new PartitionPlanner(state, config, layers, liveness);
         this.policy = policy;
     }
@@ -73,6 +76,7 @@ final class PartitionCreation {
             checkCount(existing, topic);
             TopicPolicy.Approval approval = policy.checkPartitions(existing, topic.count());
             List<List<Integer>> added = plan(existing, topic);
+            capacity.admit(added);
             Refusal.unlessWithin(quota, added.size());
             approval.accept();
             records.add(RecordType.encode(new ClusterPartitionsRecord(

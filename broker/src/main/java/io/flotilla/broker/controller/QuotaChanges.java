@@ -1,9 +1,11 @@
 package io.flotilla.broker.controller;
 
+import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.MetadataSize;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.quota.QuotaEntity;
@@ -29,14 +31,16 @@ import org.jspecify.annotations.Nullable;
 public final class QuotaChanges {
     private static final int MAX_ENTITIES = 100_000;
 
-    private final int formatVersion;
+    private final MetadataState state;
+    private final Growth growth;
     private final List<MachineRecord> records = new ArrayList<>();
     private final Set<QuotaEntity> seen = new HashSet<>();
     /** Includes the changes of this request so far. */
     private QuotaTable table;
 
-    QuotaChanges(MetadataState state) {
-        this.formatVersion = state.features.formatVersion();
+    QuotaChanges(MetadataState state, Growth growth) {
+        this.state = state;
+        this.growth = growth;
         this.table = state.quotas;
     }
 
@@ -80,7 +84,7 @@ public final class QuotaChanges {
     }
 
     private void alter(QuotaEntity entity, List<AlterClientQuotasRequest.Op> ops) {
-        if (!FormatGate.QUOTAS.isOpenAt(formatVersion)) {
+        if (!FormatGate.QUOTAS.isOpenAt(state.features.formatVersion())) {
             throw new Refusal(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "Quotas need flotilla.version 2; finish the upgrade of the cluster first");
@@ -118,6 +122,11 @@ public final class QuotaChanges {
                     ErrorCode.POLICY_VIOLATION,
                     "At most " + MAX_ENTITIES + " entities can have quotas; remove some, or use a default entity");
         }
+        growth.admit(
+                MetadataSize.Kind.QUOTAS,
+                changes.stream()
+                        .mapToLong(change -> MetadataSize.growth(state, change))
+                        .sum());
         table = changed;
         changes.forEach(change -> records.add(RecordType.encode(change)));
     }

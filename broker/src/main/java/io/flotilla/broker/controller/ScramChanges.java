@@ -3,9 +3,11 @@ package io.flotilla.broker.controller;
 import static io.flotilla.broker.config.read.UserPasswords.MAX_NAME_LENGTH;
 import static io.flotilla.wire.sasl.ScramMechanism.MAX_SALT_BYTES;
 
+import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.rules.Refusal;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
+import io.flotilla.broker.metadata.MetadataSize;
 import io.flotilla.broker.metadata.MetadataState;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.security.ScramUsers;
@@ -39,10 +41,12 @@ final class ScramChanges {
     private final MetadataState state;
     private final ScramUsers users;
     private final byte[] newKey;
+    private final Growth growth;
     private int userCount;
 
     /** Takes secret random bytes, which become the cluster's key if it has none. */
-    ScramChanges(MetadataState state, byte[] newKey) {
+    ScramChanges(MetadataState state, byte[] newKey, Growth growth) {
+        this.growth = growth;
         this.state = state;
         this.users = state.scramUsers;
         this.newKey = newKey;
@@ -105,9 +109,15 @@ final class ScramChanges {
                     "The user has no " + mechanism.mechanismName() + " credential to delete");
             records.add(new ClusterScramRemovalRecord(name, mechanism.type()));
         }
+        long addedBytes = 0;
         for (Upsertion upsertion : changes.upsertions()) {
-            records.add(credential(upsertion, mechanism(upsertion.mechanism(), seen)));
+            ScramMechanism mechanism = mechanism(upsertion.mechanism(), seen);
+            ClusterScramCredentialRecord credential = credential(upsertion, mechanism);
+            records.add(credential);
+            // A new password must never wait for capacity. Its salt may be longer, but has a limit.
+            addedBytes += users.has(name, mechanism) ? 0 : MetadataSize.growth(state, credential);
         }
+        growth.admit(MetadataSize.Kind.USERS, addedBytes);
         if (!users.byName().containsKey(name)) {
             require(
                     userCount < MAX_USERS,

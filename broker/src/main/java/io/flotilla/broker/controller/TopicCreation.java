@@ -5,6 +5,8 @@ import io.flotilla.broker.config.ImplicitSettings;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.Setting;
+import io.flotilla.broker.controller.budget.Growth;
+import io.flotilla.broker.controller.budget.ReplicaCapacity;
 import io.flotilla.broker.controller.rules.ConfigRules;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.EvenFactorPolicy;
@@ -56,6 +58,8 @@ final class TopicCreation {
     private final ConfigLayers layers;
     private final RandomGenerator random;
     private final boolean disksIgnoreCase;
+    private final Growth growth;
+    private final ReplicaCapacity capacity;
     private final PartitionPlanner planner;
     private final EvenFactorPolicy evenFactors;
     private final ConfigRules rules = new ConfigRules();
@@ -76,7 +80,9 @@ final class TopicCreation {
             ConfigLayers layers,
             Liveness liveness,
             RandomGenerator random,
-            boolean disksIgnoreCase) {
+            boolean disksIgnoreCase,
+            Growth growth) {
+        this.growth = growth;
         this.state = state;
         this.defaults = defaults;
         this.layers = layers;
@@ -84,6 +90,7 @@ final class TopicCreation {
         this.disksIgnoreCase = disksIgnoreCase;
         this.evenFactors = EvenFactorPolicy.of(config);
         this.tables = new TableClaims(state, layers);
+        this.capacity = new ReplicaCapacity(state, config);
         this.planner = new PartitionPlanner(state, config, layers, liveness);
     }
 
@@ -159,9 +166,10 @@ final class TopicCreation {
             // Before the settings, whose checks would take seconds for the rest of a very long request.
             planner.checkRequestLimit(1);
             SortedMap<String, String> configs = configs(topic);
-            NewSettings settings =
-                    new NewSettings(new ConfigResource(ConfigResource.TOPIC, topic.name()), Map.of(), configs);
+            ConfigResource resource = new ConfigResource(ConfigResource.TOPIC, topic.name());
+            NewSettings settings = new NewSettings(resource, Map.of(), configs);
             settings.requireReadable(state.features);
+            growth.admit(resource, Map.of(), configs);
             List<List<Integer>> replicas = topic.assignments().isEmpty() ? placed(topic, configs) : assigned(topic);
             // Otherwise a consumer that asks for the topic too early could create one that the registry cannot use.
             if (SchemasTopic.isReserved(topic.name(), state.featureSupport.values())
@@ -169,6 +177,9 @@ final class TopicCreation {
                 throw new Refusal(
                         ErrorCode.POLICY_VIOLATION,
                         SchemasTopic.RESERVED + ", and needs one partition and cleanup.policy=compact");
+            }
+            if (!TopicNames.isInternal(topic.name()) && !replacing && growth != Growth.UNLIMITED) {
+                capacity.admit(replicas);
             }
             TopicPolicy.Approval approval = policy.checkNew(topic.name(), replicas, configs);
             policy.checkTable(topic.name(), Map.of(), configs, layers);

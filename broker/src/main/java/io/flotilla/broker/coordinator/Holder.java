@@ -16,7 +16,7 @@ public record Holder(@Nullable Principal principal, String pattern) {
     private static final String SEPARATORS = "-_.:/";
 
     /** Cuts the id before its first decimal or hexadecimal number. */
-    static Holder of(@Nullable Principal principal, String id) {
+    public static Holder of(@Nullable Principal principal, String id) {
         int end = 0;
         while (end < Math.min(id.length(), MAX_PREFIX_LENGTH)
                 && (Character.isLetter(id.charAt(end)) || SEPARATORS.indexOf(id.charAt(end)) >= 0)) {

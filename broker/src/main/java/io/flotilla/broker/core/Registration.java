@@ -4,6 +4,7 @@ import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.FeatureSupport;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.client.BrokerRegistrar;
@@ -39,7 +40,8 @@ public final class Registration {
         this.config = config;
         this.parts = parts;
         this.onRefusal = onRefusal;
-        FeatureSupport release = FeatureSupport.ofThisRelease(!config.get(BrokerProperties.FEATURE_AUTO_UPGRADE));
+        FeatureSupport release = FeatureSupport.ofThisRelease(!config.get(BrokerProperties.FEATURE_AUTO_UPGRADE))
+                .withHeap(parts.memory().sizeBytes(Pool.Area.HEAP));
         FeatureSupport served = components.servesSchemas() ? release.servingSchemas() : release;
         this.support = components.writesTables() ? served.writingTables() : served;
     }

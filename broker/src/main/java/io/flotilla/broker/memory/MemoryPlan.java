@@ -56,6 +56,11 @@ public final class MemoryPlan {
         return new MemoryPlan(1L << 30, 1L << 30, nanoTime);
     }
 
+    /** Returns what the pools of a heap of this size may hold together. */
+    public static long pooledHeapBytes(long heapBytes) {
+        return heapBytes / Pool.SCALE_MIB * (Pool.SCALE_MIB - Area.HEAP.headroomMib);
+    }
+
     public static long jvmHeapBytes() {
         return Runtime.getRuntime().maxMemory();
     }

@@ -12,6 +12,7 @@ public enum Pool {
             HEAP, 32, 192, "New transactional ids wait. Shorten transactional.id.expiration.ms, or add heap."),
     PRODUCERS(HEAP, 16, 128, "Idle producers expire early. Shorten producer.id.expiration.ms, or add heap."),
     REPLICAS(HEAP, 16, 208, "Add brokers or heap."),
+    METADATA(HEAP, 32, 240, "Delete unused settings, topics, ACLs, users or quotas, or add heap on every broker."),
     CLEANER(HEAP, 8, 64, "Compaction takes more passes. Add heap."),
     REMOTE_READS(HEAP, 0, 64, "Reads of tiered records take turns. Raise remote.storage.read.buffer.bytes."),
     SCHEMAS(HEAP, 0, 128, "The registry refuses new schemas. Delete some, or raise schema.registry.max.total.bytes."),
@@ -35,8 +36,8 @@ public enum Pool {
 
     /** A kind of memory, and the part of it that no pool may use. */
     public enum Area {
-        /** The headroom is for garbage, cluster metadata and running requests. */
-        HEAP(128),
+        /** The headroom is for garbage and running requests. */
+        HEAP(96),
         /** The headroom is for small buffers, the allocator's unused space and the reserve for produces. */
         DIRECT(64);
 

@@ -3,6 +3,7 @@ package io.flotilla.broker.metadata;
 import io.flotilla.wire.message.ClusterBrokerRecord;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +25,9 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
 
     /** Likewise: the broker has an Iceberg catalog, and the module that writes to it. */
     private static final String ICEBERG = "iceberg";
+
+    /** Likewise: the level is the broker's heap in MiB, up to the highest level. Unlike a new field, an older leader records it. */
+    private static final String HEAP_MIB = "heap.mib";
 
     public FeatureSupport {
         highestLevels = TreePMap.fromSortedMap(highestLevels);
@@ -72,6 +76,18 @@ public record FeatureSupport(SortedMap<String, Integer> highestLevels, boolean h
 
     public boolean writesTables() {
         return highestLevels.containsKey(ICEBERG);
+    }
+
+    /** Returns this support for a broker with so much heap. */
+    public FeatureSupport withHeap(long bytes) {
+        int mib = (int) Math.min(bytes >> 20, Short.MAX_VALUE);
+        return new FeatureSupport(TreePMap.fromSortedMap(highestLevels).plus(HEAP_MIB, mib), holdsLevels);
+    }
+
+    /** Returns the broker's heap, rounded down to MiB; empty for an older release, and from 32 GiB on. */
+    public OptionalLong heapBytes() {
+        int mib = highestLevels.getOrDefault(HEAP_MIB, (int) Short.MAX_VALUE);
+        return mib == Short.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of((long) mib << 20);
     }
 
     /** Returns the highest level of a feature that the broker supports. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class GroupConfigs {
     private static final int MAX_CACHED = 10_000;
+    private static final int MAX_CACHED_VALUE_LENGTH = 256;
 
     private final BrokerConfig broker;
     private volatile @Nullable Cache cache;
@@ -31,6 +32,15 @@ public final class GroupConfigs {
             current = new Cache(layers, new ConcurrentHashMap<>());
             cache = current;
         }
-        return current.parsed.computeIfAbsent(image.groupConfigs(groupId), set -> GroupConfig.of(set, layers));
+        Map<String, String> settings = image.groupConfigs(groupId);
+        // The cache outlives changed settings, and no pool counts it.
+        return hasLongValue(settings)
+                ? GroupConfig.of(settings, layers)
+                : current.parsed.computeIfAbsent(settings, set -> GroupConfig.of(set, layers));
+    }
+
+    private static boolean hasLongValue(Map<String, String> settings) {
+        return !settings.isEmpty()
+                && settings.values().stream().anyMatch(value -> value.length() > MAX_CACHED_VALUE_LENGTH);
     }
 }

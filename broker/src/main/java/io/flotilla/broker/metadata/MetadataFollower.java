@@ -43,6 +43,11 @@ public final class MetadataFollower implements ReplicaListener, MetadataCache {
         return image;
     }
 
+    /** The loader behind the image, for the controller to share. Use it on the metadata's loop. */
+    public MetadataLoader loader() {
+        return loader;
+    }
+
     /** Whether there is something in the log that could not be understood: the image stays as it was before. Any thread. */
     public boolean isBroken() {
         return broken;

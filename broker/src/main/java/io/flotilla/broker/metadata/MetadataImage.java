@@ -52,12 +52,14 @@ public final class MetadataImage {
     private final TreePMap<Integer, TreePMap<String, String>> brokerConfigs;
     private final TreePMap<String, TreePMap<String, String>> groupConfigs;
     private final TreePMap<String, TreePMap<String, String>> clientMetrics;
+    private final MetadataSize size;
     /** Differs between equal images of different brokers. */
     private final transient TopicHistory topicHistory;
 
     MetadataImage(MetadataState state) {
         this.topicHistory = state.topicHistory;
         this.offset = state.offset;
+        this.size = state.size.withUpkeep(state);
         this.clusterId = state.clusterId;
         this.backupId = state.backupId;
         this.finishedRestores = state.finishedRestores;
@@ -105,6 +107,11 @@ public final class MetadataImage {
     /** Offset of the last metadata record in this image; -1 for the empty image. */
     public long offset() {
         return offset;
+    }
+
+    /** The heap that this metadata needs on each broker. */
+    public MetadataSize size() {
+        return size;
     }
 
     /** Whether no metadata was read yet: then nothing tells what there is. */

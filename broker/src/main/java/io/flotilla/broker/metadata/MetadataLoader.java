@@ -13,15 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the metadata state from the records of the metadata log, wherever that log starts. While the offsets are
  * consecutive from 0, the loader applies each record and only notes the snapshots. After a gap it ignores all records up to the
- * next complete snapshot, and continues from that. Not thread-safe.
+ * next complete snapshot, and continues from that. It skips records that it has taken, so the image's reader and a loading
+ * controller can both feed it. Not thread-safe.
  */
 @NullMarked
 public final class MetadataLoader {
     /** What a record takes in the log beside its key and value when it is alone in its batch, as most are. */
     private static final int RECORD_OVERHEAD_BYTES = 68;
-
-    /** The leader appends a snapshot at once, and a replica refuses appends when 64 MiB wait for their commit. */
-    private static final int MAX_SNAPSHOT_BYTES = 48 << 20;
 
     private static final int ENTRIES_PER_STEP = 1_000;
 
@@ -33,6 +31,10 @@ public final class MetadataLoader {
 
     private final Queue<Record> waiting = new ArrayDeque<>();
 
+    /** Once set, the state is incomplete for good, and every reader gets this again. */
+    private @Nullable RuntimeException failure;
+
+    private long takenOffset = -1;
     private @Nullable SnapshotParts parts;
     private long snapshotOffset = -1;
     private int snapshotBytes;
@@ -42,6 +44,23 @@ public final class MetadataLoader {
     /** Returns the newest complete state. A snapshot may replace it with another object, so ask again after {@link #replay}. */
     public MetadataState state() {
         return state;
+    }
+
+    /** Returns a loader that continues from the same point, independently. This one must have no steps left. */
+    MetadataLoader fork() {
+        MetadataLoader fork = new MetadataLoader();
+        fork.state = state.copy();
+        fork.takenOffset = takenOffset;
+        fork.snapshotOffset = snapshotOffset;
+        fork.snapshotBytes = snapshotBytes;
+        fork.changedBytes = changedBytes;
+        fork.firstChangeMs = firstChangeMs;
+        return fork;
+    }
+
+    /** Takes a state that equals the current one. */
+    void replaceState(MetadataState equal) {
+        state = equal;
     }
 
     /**
@@ -58,12 +77,18 @@ public final class MetadataLoader {
 
     /** Like {@link #replay}, but leaves most of a large snapshot, and the records after it, to {@link #step}. */
     public void replayInSteps(Record record) {
-        if (hasSteps()) {
-            waiting.add(record.detached());
-            return;
-        }
-        take(record);
-        step();
+        unlessFailed(() -> {
+            if (record.offset() <= takenOffset) {
+                return;
+            }
+            takenOffset = record.offset();
+            if (hasSteps()) {
+                waiting.add(record.detached());
+            } else {
+                take(record);
+                readEntries();
+            }
+        });
     }
 
     /** Whether the state lacks records that this loader has taken. */
@@ -73,6 +98,22 @@ public final class MetadataLoader {
 
     /** Reads the next entries of the snapshot, if there is one. Throws as {@link #replay} does. */
     public void step() {
+        unlessFailed(this::readEntries);
+    }
+
+    private void unlessFailed(Runnable work) {
+        if (failure != null) {
+            throw failure;
+        }
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    private void readEntries() {
         MetadataState read = reader == null ? null : reader.read(ENTRIES_PER_STEP);
         if (read != null) {
             state = read;
@@ -101,7 +142,7 @@ public final class MetadataLoader {
             state.offset = record.offset();
         }
         if (part.index() == 0) {
-            parts = new SnapshotParts(record.offset(), part.count());
+            parts = new SnapshotParts(record.offset(), part.count(), afterGap);
         }
         if (parts == null || !parts.add(part, record.offset()) || !parts.isComplete()) {
             return;
@@ -141,11 +182,6 @@ public final class MetadataLoader {
      * @throws IllegalStateException if the snapshot is too large to append
      */
     public List<MachineRecord> snapshot() {
-        byte[] snapshot = MetadataSnapshot.write(state);
-        if (snapshot.length > MAX_SNAPSHOT_BYTES) {
-            throw new IllegalStateException(
-                    "the snapshot has " + snapshot.length + " bytes, and the limit is " + MAX_SNAPSHOT_BYTES);
-        }
-        return SnapshotParts.split(snapshot);
+        return SnapshotParts.toRecords(MetadataSnapshot.write(state));
     }
 }

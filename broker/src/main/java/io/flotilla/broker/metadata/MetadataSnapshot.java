@@ -11,13 +11,16 @@ import io.flotilla.wire.message.ClusterRemoteDeletionRecord;
 import io.flotilla.wire.message.ClusterSnapshot;
 import io.flotilla.wire.message.ClusterVotersRecord;
 import io.flotilla.wire.message.Message;
+import io.flotilla.wire.message.SnapshotEntries;
 import io.flotilla.wire.record.Record;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
-import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,37 +30,58 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class MetadataSnapshot {
-    private static final short VERSION = 0;
+    /** The leader appends a snapshot at once, and a replica refuses appends when 64 MiB wait for their commit. */
+    private static final int MAX_BYTES = 48 << 20;
 
     private final MetadataState state;
-    private final List<ClusterSnapshot.Entry> entries = new ArrayList<>();
+    private final Queue<ClusterSnapshot.Entry> entries = new ArrayDeque<>();
+    private int entryBytes;
 
     private MetadataSnapshot(MetadataState state) {
         this.state = state;
     }
 
-    /** Returns the snapshot of a state. */
-    static byte[] write(MetadataState state) {
+    /**
+     * Returns the snapshot of a state, in parts. Each entry becomes garbage once it is in a part.
+     *
+     * @throws IllegalStateException as soon as the snapshot is too large to append
+     */
+    static Queue<byte[]> write(MetadataState state) {
         MetadataSnapshot writer = new MetadataSnapshot(state);
         writer.addAll();
-        ClusterSnapshot snapshot = new ClusterSnapshot(writer.entries);
-        byte[] bytes = new byte[snapshot.size(VERSION)];
-        snapshot.write(Unpooled.wrappedBuffer(bytes).clear(), VERSION);
-        return bytes;
+        Queue<byte[]> parts = new ArrayDeque<>();
+        ByteBuf unsplit = Unpooled.buffer();
+        SnapshotEntries.writeStart(unsplit, writer.entries.size());
+        while (!writer.entries.isEmpty()) {
+            SnapshotEntries.write(unsplit, writer.entries.remove());
+            split(unsplit, SnapshotParts.PART_BYTES, parts);
+        }
+        SnapshotEntries.writeEnd(unsplit);
+        split(unsplit, 1, parts);
+        return parts;
     }
 
-    /** Builds the state in a snapshot, some entries at a time. */
+    private static void split(ByteBuf unsplit, int minBytes, Queue<byte[]> parts) {
+        while (unsplit.readableBytes() >= minBytes) {
+            byte[] part = new byte[Math.min(unsplit.readableBytes(), SnapshotParts.PART_BYTES)];
+            unsplit.readBytes(part);
+            parts.add(part);
+        }
+        unsplit.discardReadBytes();
+    }
+
+    /** Builds the state in a snapshot, some entries at a time, and drops the parts that it has read. */
     static final class Reader {
         private final MetadataState state = new MetadataState();
-        private final Iterator<ClusterSnapshot.Entry> entries;
+        private final CompositeByteBuf parts;
         private final long offset;
+        private int remaining;
 
         /** @param offset of the snapshot's last part in the log */
-        Reader(byte[] bytes, long offset) {
-            this.entries = ClusterSnapshot.read(Unpooled.wrappedBuffer(bytes), VERSION)
-                    .entries()
-                    .iterator();
+        Reader(CompositeByteBuf parts, long offset) {
+            this.parts = parts;
             this.offset = offset;
+            this.remaining = SnapshotEntries.readStart(parts);
         }
 
         /**
@@ -67,8 +91,9 @@ final class MetadataSnapshot {
          */
         @Nullable
         MetadataState read(int maxEntries) {
-            for (int i = 0; i < maxEntries && entries.hasNext(); i++) {
-                ClusterSnapshot.Entry entry = entries.next();
+            for (int i = 0; i < maxEntries && remaining > 0; i++, remaining--) {
+                ClusterSnapshot.Entry entry = SnapshotEntries.read(parts);
+                parts.discardReadComponents();
                 state.replay(new Record(
                         entry.offset(),
                         0,
@@ -76,7 +101,7 @@ final class MetadataSnapshot {
                         Unpooled.wrappedBuffer(entry.value()),
                         List.of()));
             }
-            if (entries.hasNext()) {
+            if (remaining > 0) {
                 return null;
             }
             state.offset = offset;
@@ -147,6 +172,11 @@ final class MetadataSnapshot {
 
     private void add(Message message, long offset) {
         MachineRecord record = RecordType.encode(message);
-        entries.add(new ClusterSnapshot.Entry(offset, record.key(), record.value()));
+        ClusterSnapshot.Entry entry = new ClusterSnapshot.Entry(offset, record.key(), record.value());
+        entryBytes += SnapshotEntries.size(entry);
+        if (entryBytes > MAX_BYTES) {
+            throw new IllegalStateException("the snapshot exceeds its limit of " + MAX_BYTES + " bytes");
+        }
+        entries.add(entry);
     }
 }

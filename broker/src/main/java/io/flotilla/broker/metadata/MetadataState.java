@@ -51,7 +51,7 @@ import org.pcollections.TreePSet;
  * image on every broker alike. The maps are persistent, so a record costs the logarithm of what there is, and an image of
  * the moment costs nothing. {@link MetadataSnapshot} must restore every field. Used by one thread.
  */
-public final class MetadataState {
+public final class MetadataState implements Cloneable {
     /** Deleted topics whose ids are remembered: a broker that was away for as many deletions keeps what it then finds. */
     private static final int MOST_DELETED = 100_000;
 
@@ -77,7 +77,7 @@ public final class MetadataState {
     /** See {@link MetadataImage#balancesByDefault}. */
     boolean balancesByDefault;
 
-    public final ReplicaCounts replicaCounts = new ReplicaCounts();
+    public ReplicaCounts replicaCounts = new ReplicaCounts();
     public TreePMap<Integer, BrokerInfo> brokers = TreePMap.empty();
     public TreePMap<Integer, Long> incarnations = TreePMap.empty();
     /** Offsets of the records in which brokers registered last. */
@@ -123,12 +123,37 @@ public final class MetadataState {
     /** The subscriptions to client metrics, by name; no entry is empty. Since format version 4. */
     public TreePMap<String, TreePMap<String, String>> clientMetrics = TreePMap.empty();
 
+    /** Without the upkeep, which each image adds. */
+    MetadataSize size = MetadataSize.ZERO;
+
     /** Not part of the state: a snapshot starts a new one. */
     transient TopicHistory topicHistory = new TopicHistory();
 
     /** Dynamic configuration of one broker; empty when none. */
     public TreePMap<String, String> brokerConfigs(int brokerId) {
         return brokerConfigs.getOrDefault(brokerId, TreePMap.empty());
+    }
+
+    /** What is set on a resource; empty when nothing is. */
+    SortedMap<String, String> configs(ConfigResource resource) {
+        TopicInfo topic = resource.type() == ConfigResource.TOPIC ? topicsByName.get(resource.name()) : null;
+        return switch (resource.type()) {
+            case ConfigResource.TOPIC -> topic == null ? TreePMap.empty() : topic.configs();
+            case ConfigResource.GROUP -> groupConfigs.getOrDefault(resource.name(), TreePMap.empty());
+            case ConfigResource.CLIENT_METRICS -> clientMetrics.getOrDefault(resource.name(), TreePMap.empty());
+            default -> resource.isAllBrokers() ? clusterConfigs : brokerConfigs(resource.brokerId());
+        };
+    }
+
+    /** An equal state that changes independently, and shares this one's collections. */
+    MetadataState copy() {
+        try {
+            MetadataState copy = (MetadataState) clone();
+            copy.replicaCounts = replicaCounts.copy();
+            return copy;
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** The state of this moment, immutable. */
@@ -144,6 +169,7 @@ public final class MetadataState {
      */
     public void replay(Record record) {
         Message message = RecordType.decode(record);
+        size = size.after(this, message);
         if (message instanceof ClusterTopicRecord topic) {
             add(topic, record.offset());
         } else if (message instanceof ClusterPartitionsRecord partitions) {
@@ -331,30 +357,24 @@ public final class MetadataState {
 
     private void set(ClusterConfigRecord record) {
         ConfigResource resource = new ConfigResource(record.resourceType(), record.resourceName());
+        TreePMap<String, String> before = (TreePMap<String, String>) configs(resource);
+        TreePMap<String, String> configs =
+                record.value() == null ? before.minus(record.name()) : before.plus(record.name(), record.value());
+        String name = resource.name();
         if (resource.type() == ConfigResource.TOPIC) {
-            TopicInfo topic = topicsByName.get(resource.name());
-            require(topic != null, "topic %s of a configuration does not exist", resource.name());
-            SortedMap<String, String> configs = changed((TreePMap<String, String>) topic.configs(), record);
+            TopicInfo topic = topicsByName.get(name);
+            require(topic != null, "topic %s of a configuration does not exist", name);
             put(topic.with(configs));
         } else if (resource.type() == ConfigResource.GROUP) {
-            String group = resource.name();
-            TreePMap<String, String> configs = changed(groupConfigs.getOrDefault(group, TreePMap.empty()), record);
-            groupConfigs = configs.isEmpty() ? groupConfigs.minus(group) : groupConfigs.plus(group, configs);
+            groupConfigs = configs.isEmpty() ? groupConfigs.minus(name) : groupConfigs.plus(name, configs);
         } else if (resource.type() == ConfigResource.CLIENT_METRICS) {
-            String name = resource.name();
-            TreePMap<String, String> configs = changed(clientMetrics.getOrDefault(name, TreePMap.empty()), record);
             clientMetrics = configs.isEmpty() ? clientMetrics.minus(name) : clientMetrics.plus(name, configs);
         } else if (resource.isAllBrokers()) {
-            clusterConfigs = changed(clusterConfigs, record);
+            clusterConfigs = configs;
         } else {
             int broker = resource.brokerId();
-            TreePMap<String, String> configs = changed(brokerConfigs(broker), record);
             brokerConfigs = configs.isEmpty() ? brokerConfigs.minus(broker) : brokerConfigs.plus(broker, configs);
         }
-    }
-
-    private static TreePMap<String, String> changed(TreePMap<String, String> configs, ClusterConfigRecord record) {
-        return record.value() == null ? configs.minus(record.name()) : configs.plus(record.name(), record.value());
     }
 
     private void put(TopicInfo topic) {

@@ -18,6 +18,12 @@ public final class ReplicaCounts {
         count(partitions, -1);
     }
 
+    ReplicaCounts copy() {
+        ReplicaCounts copy = new ReplicaCounts();
+        byBroker.forEach((broker, counts) -> copy.byBroker.put(broker, counts.clone()));
+        return copy;
+    }
+
     public int leaders(int broker) {
         return of(broker)[0];
     }

@@ -2,13 +2,15 @@ package io.flotilla.broker.metadata;
 
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.wire.message.ClusterSnapshotPartRecord;
-import java.io.ByteArrayOutputStream;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.NullMarked;
 
-/** Splits a snapshot into records for the metadata log; an instance joins the parts of one snapshot again. Not thread-safe. */
+/** Turns a snapshot's parts into records for the metadata log; an instance joins the parts of one snapshot again. Not thread-safe. */
 @NullMarked
 final class SnapshotParts {
     /** Fits a batch at the smallest {@code log.segment.bytes}. */
@@ -16,23 +18,28 @@ final class SnapshotParts {
 
     private final long firstOffset;
     private final int count;
-    private final ByteArrayOutputStream joined = new ByteArrayOutputStream();
+    private final boolean keepsData;
+    private final List<byte[]> data = new ArrayList<>();
     private int added;
+    private int size;
 
-    /** Expects {@code count} parts, the first of them at {@code firstOffset} in the log. */
-    SnapshotParts(long firstOffset, int count) {
+    /**
+     * Expects {@code count} parts, the first of them at {@code firstOffset} in the log.
+     *
+     * @param keepsData false for a reader that has the state already
+     */
+    SnapshotParts(long firstOffset, int count, boolean keepsData) {
         this.firstOffset = firstOffset;
         this.count = count;
+        this.keepsData = keepsData;
     }
 
-    /** Returns the records to append, with no other record between them. */
-    static List<MachineRecord> split(byte[] snapshot) {
-        int count = (snapshot.length + PART_BYTES - 1) / PART_BYTES;
+    /** Empties the queue, and returns the records to append, with no other record between them. */
+    static List<MachineRecord> toRecords(Queue<byte[]> parts) {
+        int count = parts.size();
         List<MachineRecord> records = new ArrayList<>(count);
         for (int index = 0; index < count; index++) {
-            int from = index * PART_BYTES;
-            byte[] data = Arrays.copyOfRange(snapshot, from, Math.min(from + PART_BYTES, snapshot.length));
-            records.add(RecordType.encode(new ClusterSnapshotPartRecord(index, count, data)));
+            records.add(RecordType.encode(new ClusterSnapshotPartRecord(index, count, parts.remove())));
         }
         return records;
     }
@@ -42,7 +49,10 @@ final class SnapshotParts {
         if (part.index() != added || offset != firstOffset + added) {
             return false;
         }
-        joined.writeBytes(part.data());
+        if (keepsData) {
+            data.add(part.data());
+        }
+        size += part.data().length;
         added++;
         return true;
     }
@@ -56,10 +66,17 @@ final class SnapshotParts {
     }
 
     int size() {
-        return joined.size();
+        return size;
     }
 
-    byte[] join() {
-        return joined.toByteArray();
+    /** Returns the kept parts as one buffer, without a copy. */
+    CompositeByteBuf join() {
+        return join(data);
+    }
+
+    static CompositeByteBuf join(Iterable<byte[]> parts) {
+        CompositeByteBuf joined = new CompositeByteBuf(UnpooledByteBufAllocator.DEFAULT, false, Integer.MAX_VALUE);
+        parts.forEach(part -> joined.addComponent(true, Unpooled.wrappedBuffer(part)));
+        return joined;
     }
 }

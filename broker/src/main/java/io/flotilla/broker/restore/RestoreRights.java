@@ -25,6 +25,10 @@ public final class RestoreRights {
         this.administrator = permissions.hasOnCluster(Operation.ALTER);
     }
 
+    public Permissions permissions() {
+        return permissions;
+    }
+
     /** Topic rules do not apply to an administrator's restore. */
     public boolean isAdministrator() {
         return administrator;

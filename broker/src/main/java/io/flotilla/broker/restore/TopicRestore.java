@@ -178,7 +178,9 @@ public final class TopicRestore {
             ClusterRestoreRecord restore,
             boolean validateOnly) {
         return controller
-                .run(machine -> machine.restoreTopic(topic, restore, validateOnly, !rights.isAdministrator()))
+                .run(machine -> rights.isAdministrator()
+                        ? machine.restoreTopic(topic, restore, validateOnly)
+                        : machine.restoreTopic(topic, restore, validateOnly, rights.permissions()))
                 .thenAccept(result -> {
                     if (result.errorCode() != ErrorCode.NONE.code()) {
                         throw new ApiException(ErrorCode.of(result.errorCode()), result.errorMessage());

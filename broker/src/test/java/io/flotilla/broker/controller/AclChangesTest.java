@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.security.acl.Acl;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.CreateAclsRequest;
@@ -37,8 +38,9 @@ class AclChangesTest {
         controller.run(machine -> new Outcome<>(List.of(RecordType.encode(levels), RecordType.encode(stored)), 0));
         var create = new CreateAclsRequest(List.of(creation(host), creation("::1")));
 
-        List<CreateAclsResponse.Result> results =
-                controller.run(machine -> machine.acls().create(create)).results();
+        List<CreateAclsResponse.Result> results = controller
+                .run(machine -> machine.acls(Permissions.ALL).create(create))
+                .results();
 
         assertThat(results)
                 .extracting(result -> ErrorCode.of(result.errorCode()))
@@ -48,7 +50,7 @@ class AclChangesTest {
 
         var delete = new DeleteAclsRequest(
                 List.of(new DeleteAclsRequest.Filter(TOPIC, null, LITERAL, null, host, READ, DENY)));
-        controller.run(machine -> machine.acls().delete(delete));
+        controller.run(machine -> machine.acls(Permissions.ALL).delete(delete));
 
         assertThat(controller.image().acls().all()).extracting(Acl::host).containsExactly("::1");
     }
@@ -68,12 +70,14 @@ class AclChangesTest {
         var everything =
                 new DeleteAclsRequest(List.of(new DeleteAclsRequest.Filter(ANY, null, ANY, null, null, ANY, ANY)));
 
-        assertThat(controller.run(machine -> machine.acls().delete(everything)).filterResults())
+        assertThat(controller
+                        .run(machine -> machine.acls(Permissions.ALL).delete(everything))
+                        .filterResults())
                 .singleElement()
                 .satisfies(result -> assertThat(result.errorMessage()).contains("at most 10000 ACLs"));
         assertThat(controller.image().acls().all()).hasSize(AclChanges.MAX_CHANGES + 1);
 
-        controller.run(machine -> machine.acls().delete(deletionOfUsers(AclChanges.MAX_CHANGES)));
+        controller.run(machine -> machine.acls(Permissions.ALL).delete(deletionOfUsers(AclChanges.MAX_CHANGES)));
 
         assertThat(controller.image().acls().all()).hasSize(1);
     }
@@ -98,9 +102,9 @@ class AclChangesTest {
     private static long bytesToDelete(Controllers controller, DeleteAclsRequest request) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return controller.run(machine -> {
-            assertThat(machine.acls().delete(request).records()).hasSameSizeAs(request.filters());
+            assertThat(machine.acls(Permissions.ALL).delete(request).records()).hasSameSizeAs(request.filters());
             long before = threads.getCurrentThreadAllocatedBytes();
-            machine.acls().delete(request);
+            machine.acls(Permissions.ALL).delete(request);
             return Outcome.read(threads.getCurrentThreadAllocatedBytes() - before);
         });
     }

@@ -1,11 +1,14 @@
 package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
+import io.flotilla.broker.controller.budget.MetadataBudget;
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.coordinator.Timers;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.metadata.MetadataLoader;
 import io.flotilla.broker.metadata.TestLiveness;
 import io.flotilla.wire.message.RegisterBrokerRequest;
 import io.flotilla.wire.record.Record;
@@ -52,6 +55,10 @@ public final class Controllers {
 
     /** @param term in which the controller leads */
     Controllers(int term, Map<String, String> properties) {
+        this(term, properties, MemoryPlan.fixed(() -> 0));
+    }
+
+    Controllers(int term, Map<String, String> properties, MemoryPlan memory) {
         Map<String, String> all = new TreeMap<>(properties);
         all.put("node.id", "0");
         all.putIfAbsent("controller.quorum.voters", "0@127.0.0.1:9092,1@b:1,2@c:1,3@d:1,4@e:1");
@@ -64,7 +71,9 @@ public final class Controllers {
                 live,
                 new SplittableRandom(42),
                 List::of,
-                false);
+                false,
+                new MetadataLoader(),
+                new MetadataBudget(memory, config));
     }
 
     /** This many brokers, numbered from 0, registered and alive, with default properties. */

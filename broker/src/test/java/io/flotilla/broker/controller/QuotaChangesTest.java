@@ -47,7 +47,9 @@ class QuotaChangesTest {
 
     private List<AlterClientQuotasResponse.Entry> alter(boolean validateOnly, Entry... entries) {
         var request = new AlterClientQuotasRequest(List.of(entries), validateOnly);
-        return controller.run(machine -> machine.alterClientQuotas(request)).entries();
+        return controller
+                .run(machine -> machine.alterClientQuotas(request, Permissions.ALL))
+                .entries();
     }
 
     private ErrorCode alter(List<Entity> entity, Op... ops) {
@@ -121,7 +123,7 @@ class QuotaChangesTest {
                                 .build())
                         .toList())
                 .build();
-        return controller.run(machine -> machine.createTopics(request, quota));
+        return controller.run(machine -> machine.createTopics(request, Permissions.ALL, quota));
     }
 
     @Test

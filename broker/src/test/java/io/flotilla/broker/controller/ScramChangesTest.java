@@ -8,6 +8,7 @@ import io.flotilla.broker.metadata.Feature;
 import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.RecordType;
 import io.flotilla.broker.metadata.security.ScramUsers;
+import io.flotilla.broker.security.acl.Permissions;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest;
 import io.flotilla.wire.message.AlterUserScramCredentialsRequest.Deletion;
@@ -112,7 +113,8 @@ public final class ScramChangesTest {
 
     private static List<ErrorCode> alter(Controllers controller, List<Deletion> deletions, List<Upsertion> upsertions) {
         return controller
-                .run(machine -> machine.alterUsers(new AlterUserScramCredentialsRequest(deletions, upsertions), KEY))
+                .run(machine -> machine.alterUsers(
+                        new AlterUserScramCredentialsRequest(deletions, upsertions), KEY, Permissions.ALL))
                 .results()
                 .stream()
                 .map(result -> ErrorCode.of(result.errorCode()))

@@ -33,7 +33,7 @@ class MemoryPlanTest {
             for (MemoryPool pool : pools) {
                 assertThat(FullPools.exhaust(pool)).isBetween(pool.guaranteedBytes(), pool.maxBytes());
             }
-            assertThat(sized.usedBytes(Area.HEAP)).isEqualTo(heapMib * MIB * 3 / 4);
+            assertThat(sized.usedBytes(Area.HEAP)).isEqualTo(heapMib * MIB * 13 / 16);
             assertThat(sized.usedBytes(Area.DIRECT)).isEqualTo(directMib * MIB * 7 / 8);
             pools.forEach(pool -> pool.add(-pool.usedBytes()));
         }

@@ -1,6 +1,7 @@
 package io.flotilla.broker.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.flotilla.broker.coordinator.MachineRecord;
 import io.flotilla.wire.message.ClusterConfigRecord;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -120,8 +122,9 @@ class MetadataSnapshotTest {
     void aSnapshotRestoresEveryField() {
         for (int seed = 0; seed < SEEDS; seed++) {
             MetadataState state = Log.random(seed).leader.state();
-            assertThat(fields(new MetadataSnapshot.Reader(MetadataSnapshot.write(state), state.offset)
-                            .read(Integer.MAX_VALUE)))
+            assertThat(fields(
+                            new MetadataSnapshot.Reader(SnapshotParts.join(MetadataSnapshot.write(state)), state.offset)
+                                    .read(Integer.MAX_VALUE)))
                     .as("MetadataSnapshot must restore all of MetadataState (seed %d)", seed)
                     .containsExactlyEntriesOf(fields(state));
         }
@@ -145,7 +148,7 @@ class MetadataSnapshotTest {
         Log log = Log.random(0);
         log.snapshot();
         List<Record> used = new ArrayList<>(log.records);
-        ClusterSnapshot.read(Unpooled.wrappedBuffer(MetadataSnapshot.write(log.leader.state())), (short) 0)
+        ClusterSnapshot.read(SnapshotParts.join(MetadataSnapshot.write(log.leader.state())), (short) 0)
                 .entries()
                 .forEach(entry -> used.add(record(0, 0, entry.key(), entry.value())));
         IntStream.range(1, 5).forEach(seed -> used.addAll(Log.random(seed).records));
@@ -191,6 +194,69 @@ class MetadataSnapshotTest {
 
         assertThat(steps).isGreaterThanOrEqualTo(7);
         assertThat(fields(loader.state())).isEqualTo(fields(log.leader.state()));
+    }
+
+    @Test
+    void twoReadersOfOneLogGiveTheStateOfOne() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            Log log = Log.random(seed);
+            int start = log.records.size();
+            log.snapshot();
+            log.append(new ClusterProducerIdsRecord(7));
+            MetadataLoader shared = new MetadataLoader();
+            int[] next = {start, start};
+            while (next[0] < log.records.size()) {
+                int reader = next[1] < log.records.size() ? random.nextInt(2) : 0;
+                Consumer<Record> replay = reader == 0 ? shared::replay : shared::replayInSteps;
+                replay.accept(log.records.get(next[reader]++));
+            }
+            assertThat(fields(shared.state())).as("seed %d", seed).isEqualTo(fields(log.leader.state()));
+        }
+    }
+
+    @Test
+    void aRecordThatFailsForOneReaderFailsForTheOther() {
+        MetadataLoader shared = new MetadataLoader();
+        Record unknown = record(0, 0, new byte[] {0, 99}, new byte[2]);
+        assertThatIllegalStateException().isThrownBy(() -> shared.replayInSteps(unknown));
+        assertThatIllegalStateException().isThrownBy(() -> shared.replay(unknown));
+    }
+
+    @Test
+    void theLeaderSharesWhatIsCommittedAndKeepsWhatIsNot() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            RandomChanges changes = new RandomChanges(seed);
+            Log log = new Log();
+            MetadataLoader committed = new MetadataLoader();
+            MetadataState expected = new MetadataState();
+            LeaderMetadata leader = new LeaderMetadata(committed);
+            leader.loaded();
+            for (int i = 0; i < CHANGES; i++) {
+                int from = log.records.size();
+                if (random.nextInt(30) == 0) {
+                    log.appendAll(leader.loader().snapshot());
+                } else {
+                    log.append(changes.next(log.leader.state()));
+                }
+                log.records.subList(from, log.records.size()).forEach(leader::replay);
+                assertThat(fields(leader.loader().state())).as("seed %d", seed).isEqualTo(fields(log.leader.state()));
+                if (random.nextInt(4) == 0) {
+                    int read = (int) expected.offset + 1;
+                    for (Record record : log.records.subList(read, random.nextInt(read, log.records.size() + 1))) {
+                        committed.replay(record);
+                        expected.replay(record);
+                    }
+                }
+            }
+            assertThat(fields(committed.state())).as("seed %d", seed).isEqualTo(fields(expected));
+            log.replay(committed, expected.offset + 1, log.records.size());
+            leader.shareCommitted();
+            assertThat(leader.loader().state().topicsByName).isSameAs(committed.state().topicsByName);
+            assertThat(leader.loader().state().acls).isSameAs(committed.state().acls);
+            assertThat(leader.loader().snapshotOffset()).isEqualTo(log.leader.snapshotOffset());
+        }
     }
 
     @Test

@@ -118,11 +118,8 @@ final class BrokerChecks {
                 return new Finding(Kind.COORDINATOR_WAITING, problem.message(), problem.waiting(), problem.remedy());
             }
             Kind full = problem.stored() ? Kind.COORDINATOR_FULL : Kind.MEMORY_FULL;
-            return new Finding(
-                    problem.refusing() ? full : Kind.COORDINATOR_FILLING,
-                    problem.message(),
-                    List.of(),
-                    problem.remedy());
+            Kind filling = problem.stored() ? Kind.COORDINATOR_FILLING : Kind.MEMORY_FILLING;
+            return new Finding(problem.refusing() ? full : filling, problem.message(), List.of(), problem.remedy());
         });
     }
 

@@ -57,6 +57,7 @@ public record Finding(Kind kind, String message, List<String> partitions, String
                 Severity.WARNING,
                 "Check the topics' settings, and then run `flotilla cluster config unset log.cleanup.paused`."),
         MEMORY_FULL(Severity.WARNING, ""),
+        MEMORY_FILLING(Severity.WARNING, ""),
         COORDINATOR_FILLING(Severity.WARNING, ""),
         REGISTRY_FILLING(Severity.WARNING, ""),
         CERTIFICATE_EXPIRED(Severity.CRITICAL, Kind.RENEW),

@@ -163,7 +163,10 @@ class HealthTest {
         memory.add(new Problem("groups", true, true, "", "", List.of()));
         memory.add(new Problem("fetches", true, false, "", "", List.of()));
         memory.add(new Problem("transactional_ids", false, true, "", "", List.of()));
-        assertThat(kinds()).containsExactly(Kind.COORDINATOR_FULL, Kind.MEMORY_FULL, Kind.COORDINATOR_FILLING);
+        memory.add(new Problem("metadata", false, false, "", "", List.of()));
+        assertThat(kinds())
+                .containsExactly(
+                        Kind.COORDINATOR_FULL, Kind.MEMORY_FULL, Kind.COORDINATOR_FILLING, Kind.MEMORY_FILLING);
     }
 
     @Test

@@ -30,7 +30,9 @@ public final class CreateTopicsHandler extends MetadataLeaderHandler<CreateTopic
         super(
                 leader,
                 (controller, context, request) -> controller.createTopics(
-                        request, mutationQuota(quotas, context, FIRST_VERSION_WITH_QUOTA_ERROR)));
+                        request,
+                        context.permissions(),
+                        mutationQuota(quotas, context, FIRST_VERSION_WITH_QUOTA_ERROR)));
         this.newLeaders = newLeaders;
     }
 

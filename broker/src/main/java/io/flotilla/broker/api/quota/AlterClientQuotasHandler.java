@@ -1,7 +1,6 @@
 package io.flotilla.broker.api.quota;
 
 import io.flotilla.broker.api.admin.MetadataLeaderHandler;
-import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.controller.QuotaChanges;
 import io.flotilla.broker.request.Access;
@@ -20,7 +19,7 @@ import java.util.stream.IntStream;
 public final class AlterClientQuotasHandler
         extends MetadataLeaderHandler<AlterClientQuotasRequest, AlterClientQuotasResponse> {
     public AlterClientQuotasHandler(MetadataLeader leader) {
-        super(leader, ClusterController::alterClientQuotas);
+        super(leader, (controller, context, request) -> controller.alterClientQuotas(request, context.permissions()));
     }
 
     @Override

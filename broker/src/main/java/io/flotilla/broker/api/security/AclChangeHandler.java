@@ -20,7 +20,7 @@ abstract class AclChangeHandler<Q extends ApiMessage, R extends ApiMessage> exte
     private final boolean hasAuthorizer;
 
     AclChangeHandler(MetadataLeader leader, boolean hasAuthorizer, BiFunction<AclChanges, Q, Outcome<R>> command) {
-        super(leader, (controller, request) -> command.apply(controller.acls(), request));
+        super(leader, (controller, context, request) -> command.apply(controller.acls(context.permissions()), request));
         this.hasAuthorizer = hasAuthorizer;
     }
 

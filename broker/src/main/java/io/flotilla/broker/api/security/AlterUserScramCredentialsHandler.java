@@ -27,7 +27,8 @@ public final class AlterUserScramCredentialsHandler
     public AlterUserScramCredentialsHandler(MetadataLeader leader, RandomSource random) {
         super(
                 leader,
-                (controller, request) -> controller.alterUsers(request, random.secretBytes(ScramUsers.KEY_BYTES)));
+                (controller, context, request) -> controller.alterUsers(
+                        request, random.secretBytes(ScramUsers.KEY_BYTES), context.permissions()));
     }
 
     @Override

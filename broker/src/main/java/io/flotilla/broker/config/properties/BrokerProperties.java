@@ -213,7 +213,8 @@ public final class BrokerProperties {
             .range(1, 1_000_000)
             .doc(
                     "Partitions that the cluster will hold in all; creating more is refused. Unset: one for each 20 KiB of the metadata"
-                            + " leader's heap, and at least 20000. That assumes a replica of each partition on each broker, so larger clusters can set more.");
+                            + " leader's heap, and at least 20000. That assumes a replica of each partition on each broker, so larger clusters can set more."
+                            + " While it is unset, no broker gets more replicas than its heap holds.");
 
     public static final Property<Integer> MAX_DESCRIBED_PARTITIONS = TOPICS.integer("max.request.partition.size.limit")
             .range(1, INT_MAX)

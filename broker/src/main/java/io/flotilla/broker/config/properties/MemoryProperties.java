@@ -30,11 +30,18 @@ public final class MemoryProperties {
         limit(Pool.REPLICATION, "Direct memory for entries that followers have not written");
     }
 
+    /** Not changeable, so that no older broker meets it in the metadata. */
+    public static final Property<Long> METADATA = SECTION.longInteger("memory.metadata.max.bytes")
+            .range(1 << 20, Long.MAX_VALUE)
+            .doc(
+                    "Heap for the cluster metadata, in bytes. Set it alike on all brokers. Unset: the memory plan of the broker with the smallest heap decides.");
+
     private MemoryProperties() {}
 
     /** Gives each pool the limit that an operator has set, or else the plan's. */
     public static void apply(ConfigLayers layers, MemoryPlan plan) {
         Map<Pool, Property<Long>> limits = new EnumMap<>(BY_POOL);
+        limits.put(Pool.METADATA, METADATA);
         limits.put(Pool.GROUPS, GroupProperties.MAX_HEAP_BYTES);
         limits.put(Pool.TRANSACTIONAL_IDS, TransactionProperties.MAX_HEAP_BYTES);
         limits.put(Pool.REQUESTS, BrokerProperties.QUEUED_MAX_REQUEST_BYTES);

@@ -21,6 +21,7 @@ import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.controller.MetadataSnapshotter;
+import io.flotilla.broker.controller.budget.MetadataBudget;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.coordinator.Timers;
@@ -83,7 +84,9 @@ public final class ControllerComponent implements Component {
                 parts.fitness(),
                 parts.environment().random().newGenerator(),
                 parts.directories()::logs,
-                parts.directories().ignoreCase());
+                parts.directories().ignoreCase(),
+                parts.metadata().loader(),
+                new MetadataBudget(parts.memory(), parts.config()));
         ReplicaView replica = parts.metadataReplica();
         if (replica != null && isFirstAfterRecovery(replica.offsets(), term)) {
             controller.pauseCleanupWhenLoaded();

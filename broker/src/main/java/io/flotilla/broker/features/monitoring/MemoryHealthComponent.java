@@ -2,11 +2,13 @@ package io.flotilla.broker.features.monitoring;
 
 import io.flotilla.broker.balance.Successors;
 import io.flotilla.broker.component.Component;
+import io.flotilla.broker.controller.budget.MetadataBudget;
 import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.features.coordinators.GroupComponent;
 import io.flotilla.broker.features.coordinators.ShareStateComponent;
 import io.flotilla.broker.features.coordinators.TransactionComponent;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.monitor.CoordinatorHealth;
@@ -40,6 +42,7 @@ public final class MemoryHealthComponent implements Component {
     private final MemoryHealth health;
     private final CoordinatorHealth coordinators;
     private final PeriodicTask check;
+    private final MetadataBudget metadata;
 
     public MemoryHealthComponent(
             BrokerParts parts, GroupComponent groups, TransactionComponent transactions, ShareStateComponent shares) {
@@ -55,6 +58,7 @@ public final class MemoryHealthComponent implements Component {
                         new Kind("groups", groups.coordinators(), groups.heap(), GROUPS_REMEDY),
                         new Kind("share groups", shares.coordinators(), groups.heap(), GROUPS_REMEDY),
                         new Kind("transactional ids", transactions.coordinators(), transactions.heap(), IDS_REMEDY)));
+        this.metadata = new MetadataBudget(parts.memory(), parts.config());
         this.check = PeriodicTask.every(parts.metadataLoop(), CHECK_INTERVAL_MS, health::logChanges);
         parts.metrics()
                 .gauge(
@@ -76,6 +80,9 @@ public final class MemoryHealthComponent implements Component {
         List<DescribeMemoryResponse.Problem> problems = new ArrayList<>(coordinators.problems(mayDescribeId));
         problems.addAll(health.problems(mayDescribeId));
         MetadataImage image = parts.metadata().image();
+        // The budget's finding also names the holders.
+        problems.removeIf(problem -> problem.pool().equals(Pool.METADATA.label()));
+        metadata.problem(parts.config().nodeId(), image, permissions).ifPresent(problems::add);
         Successors successors =
                 new Successors(image, parts.layers(image), parts.fitness().unfitBrokers());
         IntPredicate canTakeOver =

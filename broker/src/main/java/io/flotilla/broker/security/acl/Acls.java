@@ -140,6 +140,18 @@ public final class Acls {
         return patterns;
     }
 
+    /** Returns the ACLs with the resource pattern and the principal of this one. */
+    public SortedSet<Acl> alike(Acl acl) {
+        return byPrincipal(acl.pattern()).getOrDefault(acl.principal(), TreePSet.empty());
+    }
+
+    /** Returns the longest prefix of a name that has an ACL; empty if there is none. */
+    public String longestPrefix(ResourceType type, String name) {
+        List<String> longestFirst = new ArrayList<>();
+        forEachPrefix(type, name, (prefix, byPrincipal) -> longestFirst.add(prefix.name()));
+        return longestFirst.isEmpty() ? "" : longestFirst.get(0);
+    }
+
     /** Shows the search each pattern that covers the resource. */
     void search(AclSearch search, ResourceType type, String name) {
         search.visit(literals.get(new ResourcePattern(type, false, name)));

@@ -7,12 +7,14 @@ import io.flotilla.broker.api.internal.RegisterBrokerHandler;
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.controller.ClusterController;
 import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.controller.budget.MetadataBudget;
 import io.flotilla.broker.coordinator.LedPartition;
 import io.flotilla.broker.coordinator.MachineHost;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.coordinator.TestLoop;
 import io.flotilla.broker.coordinator.TestPartition;
 import io.flotilla.broker.group.GroupCoordinators;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.ControllerChannel;
 import io.flotilla.broker.metadata.MetadataFollower;
@@ -83,7 +85,9 @@ public final class AdminFixture {
                         liveness,
                         new SplittableRandom(1),
                         List::of,
-                        false),
+                        false,
+                        metadata.loader(),
+                        new MetadataBudget(MemoryPlan.fixed(() -> 0), config)),
                 loop);
         log = new TestPartition(loop, both(metadata, host));
         leader = new MetadataLeader(host);
