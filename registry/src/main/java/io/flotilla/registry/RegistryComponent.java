@@ -12,6 +12,7 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.http.server.HttpServer;
 import io.flotilla.broker.http.server.ServerOptions;
 import io.flotilla.broker.memory.Lease;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +55,7 @@ import org.slf4j.LoggerFactory;
 
 /** The schema registry of one broker: its copy of the state, and its HTTP server. */
 final class RegistryComponent implements Component {
+    private static final int HEAP_PER_MIN_SIZE = 32;
     private static final Logger LOG = LoggerFactory.getLogger(RegistryComponent.class);
 
     /** Keeps an idle broker's copy close to the log, for validation, and so that compaction rarely forces a new load. */
@@ -101,7 +104,8 @@ final class RegistryComponent implements Component {
         this.stored = new StoredSchemas(recent, parsed, core.clock(), validation);
         this.writer = new Writer(topic, follower, thread);
         this.capacity = new Capacity(
-                config.get(RegistryProperties.MAX_SCHEMAS), config.get(RegistryProperties.MAX_TOTAL_BYTES));
+                config.get(RegistryProperties.MAX_SCHEMAS),
+                textLimit(core.memory(), config, () -> state().entrySize()));
         Executor answers = core.scheduler().pool("registry-answer", ANSWER_THREADS);
         this.limitReport = new LimitReport(this::state, capacity, parsed, answers);
         this.backend = new Backend(
@@ -113,16 +117,26 @@ final class RegistryComponent implements Component {
                 capacity,
                 answers,
                 config.get(RegistryProperties.PARSER_THREADS));
-        MemoryPool memory = core.memory().pool(Pool.SCHEMAS);
-        memory.setLimit(config.get(RegistryProperties.MAX_TOTAL_BYTES));
-        Lease text = memory.lease(0);
+        Lease text = core.memory().pool(Pool.SCHEMAS).lease(0);
         this.following = PeriodicTask.everyAsync(
                 timers, FOLLOW_MS, () -> recent.refresh().handle((state, failure) -> {
-                    text.resize(state().textSize());
+                    text.resize(state().textSize() + state().entrySize());
                     return report(failure);
                 }));
         this.counts = new RequestCounts(core.metrics());
         registerGauges(core.metrics());
+    }
+
+    /** Unless an operator sets the limit, the registry takes only what the other pools leave. It always gets a part of the headroom. */
+    static LongSupplier textLimit(MemoryPlan plan, BrokerConfig config, LongSupplier entryBytes) {
+        MemoryPool pool = plan.pool(Pool.SCHEMAS);
+        long maxBytes = config.get(RegistryProperties.MAX_TOTAL_BYTES);
+        if (config.explicit().containsKey(RegistryProperties.MAX_TOTAL_BYTES.name())) {
+            pool.setLimit(maxBytes);
+            return () -> maxBytes;
+        }
+        long minBytes = plan.sizeBytes(Pool.Area.HEAP) / HEAP_PER_MIN_SIZE;
+        return () -> Math.max(1, Math.min(maxBytes, Math.max(minBytes, pool.limitBytes()) - entryBytes.getAsLong()));
     }
 
     private RegistryState state() {

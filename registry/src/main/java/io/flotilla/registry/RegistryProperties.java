@@ -68,7 +68,7 @@ public final class RegistryProperties implements PropertyProvider {
             .range(1 << 10, Long.MAX_VALUE)
             .byDefault("134217728")
             .doc(
-                    "The most text in all versions and configurations. Each broker that serves the registry holds it in its heap.");
+                    "The most heap for the text of all versions and configurations, in bytes, on each broker that serves the registry. Unless you set it, it falls while other memory pools need the heap.");
 
     static final Property<Integer> PARSER_THREADS = SECTION.integer("schema.registry.parser.threads")
             .range(1, 64)

@@ -27,6 +27,12 @@ public final class HeapSize {
         return text == null ? 0 : SMALL_OBJECT + array((long) text.length() * (isLatin1(text) ? 1 : 2));
     }
 
+    /** Returns the size of a text's characters alone, for a limit that counts the objects by their number. */
+    public static long ofCharacters(@Nullable String text) {
+        long bytes = text == null ? 0 : (long) text.length() * (isLatin1(text) ? 1 : 2);
+        return ARRAY_HEADER + bytes < HUMONGOUS ? bytes : 2 * bytes;
+    }
+
     public static long of(byte @Nullable [] bytes) {
         return bytes == null ? 0 : array(bytes.length);
     }

@@ -15,7 +15,7 @@ public enum Pool {
     METADATA(HEAP, 32, 240, "Delete unused settings, topics, ACLs, users or quotas, or add heap on every broker."),
     CLEANER(HEAP, 8, 64, "Compaction takes more passes. Add heap."),
     REMOTE_READS(HEAP, 0, 64, "Reads of tiered records take turns. Raise remote.storage.read.buffer.bytes."),
-    SCHEMAS(HEAP, 0, 128, "The registry refuses new schemas. Delete some, or raise schema.registry.max.total.bytes."),
+    SCHEMAS(HEAP, 0, 208, "The registry refuses new schemas. Delete some, or raise schema.registry.max.total.bytes."),
     ICEBERG(HEAP, 0, 64, "Tables get smaller files. Add heap."),
     REDRIVES(HEAP, 0, 128, "The console refuses redrives. Use flotilla group redrive, or add heap."),
     FETCHES(HEAP, 16, 128, "Idle consumers may get new records up to fetch.max.wait.ms late. Add heap."),

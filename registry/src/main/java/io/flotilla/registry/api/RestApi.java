@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.flotilla.broker.http.server.Request;
 import io.flotilla.broker.http.server.Response;
 import io.flotilla.broker.http.server.ServerOptions;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.broker.security.audit.AuditEvent;
 import io.flotilla.registry.state.Json;
 import io.flotilla.registry.state.RegistryException;
@@ -58,7 +59,7 @@ public final class RestApi {
     /** Never blocks. */
     public CompletableFuture<Response> answer(Request request) {
         String type = MediaTypes.ofResponse(request.header("accept"));
-        long bytes = REQUEST_BYTES + (long) request.body().length();
+        long bytes = REQUEST_BYTES + HeapSize.ofCharacters(request.body());
         boolean fits = bytesInFlight.addAndGet(bytes) <= maxBytesInFlight;
         return completedFuture(request)
                 .thenCompose(arrived -> {

@@ -6,16 +6,21 @@ import io.flotilla.registry.state.RegistryException.Code;
 import io.flotilla.registry.state.RegistryState;
 import io.flotilla.registry.state.Subject;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
  * How much the registry may hold. Deletions and what an outside registry wrote are never refused.
  *
  * @param maxEntries of versions, and separately of configurations and modes
- * @param maxTextSize see {@link RegistryState#textSize}
+ * @param maxTextSize see {@link RegistryState#textSize}; it may change with the broker's other use of its heap
  */
-public record Capacity(int maxEntries, long maxTextSize) {
+public record Capacity(int maxEntries, LongSupplier maxTextSize) {
     private static final String MAX_SCHEMAS = "schema.registry.max.schemas";
+
+    public Capacity(int maxEntries, long maxTextSize) {
+        this(maxEntries, () -> maxTextSize);
+    }
 
     /**
      * How much of one limit is in use.
@@ -45,7 +50,7 @@ public record Capacity(int maxEntries, long maxTextSize) {
     /** Throws a {@link RegistryException} unless there is space for a record with this key and this much more text. */
     void require(RegistryState state, Key key, long moreText) {
         (key.type() == Key.Type.SCHEMA ? versions(state) : settings(state)).require(state.has(key) ? 0 : 1);
-        text(state).require(moreText);
+        text(state).require(moreText + (state.has(key) ? 0 : RegistryState.nameSize(key.subject())));
     }
 
     private Use versions(RegistryState state) {
@@ -59,6 +64,10 @@ public record Capacity(int maxEntries, long maxTextSize) {
 
     private Use text(RegistryState state) {
         return new Use(
-                "schema.registry.max.total.bytes", "bytes of text", state.textSize(), maxTextSize, state::textSize);
+                "schema.registry.max.total.bytes",
+                "bytes of text",
+                state.textSize(),
+                maxTextSize.getAsLong(),
+                state::textSize);
     }
 }

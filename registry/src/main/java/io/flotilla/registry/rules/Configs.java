@@ -2,6 +2,7 @@ package io.flotilla.registry.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.broker.memory.HeapSize;
 import io.flotilla.registry.state.Edit;
 import io.flotilla.registry.state.Json;
 import io.flotilla.registry.state.Key;
@@ -48,8 +49,8 @@ public final class Configs {
             capacity.require(
                     edit.state(),
                     new Key(Key.Type.CONFIG, subject),
-                    config.toString().length()
-                            - (old == null ? 0 : old.toString().length()));
+                    HeapSize.ofCharacters(config.toString())
+                            - (old == null ? 0 : HeapSize.ofCharacters(old.toString())));
             edit.putConfig(subject, config);
         }
         return changes;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.broker.memory.HeapSize;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -27,6 +28,9 @@ public record Content(
         @Nullable String metadata,
         @Nullable String ruleSet) {
     public static final String DEFAULT_TYPE = "AVRO";
+
+    /** A reference's entry in the index of referrers. */
+    private static final int REFERRER_BYTES = HeapSize.ENTRY;
 
     /** Reads the fields that requests and records share, or throws an {@link IllegalArgumentException}. A missing text is empty. */
     public static Content of(JsonNode json) {
@@ -64,16 +68,13 @@ public record Content(
         return new Content(type, otherText, otherReferences, metadata, ruleSet);
     }
 
-    /** The characters of all its texts. */
+    /** The heap that its texts and references take, in bytes. One character beyond Latin-1 doubles the size of a text. */
     public long size() {
-        long size = (long) text.length()
-                + Objects.toString(metadata, "").length()
-                + Objects.toString(ruleSet, "").length();
-        return size
-                + references.stream()
-                        .mapToLong(reference -> (long) reference.name().length()
-                                + reference.subject().length())
-                        .sum();
+        long size = HeapSize.ofCharacters(text) + HeapSize.ofCharacters(metadata) + HeapSize.ofCharacters(ruleSet);
+        for (Reference reference : references) {
+            size += REFERRER_BYTES + HeapSize.ofObject(reference.name(), reference.subject());
+        }
+        return size;
     }
 
     /** Returns a property of the metadata; null if there is none. */

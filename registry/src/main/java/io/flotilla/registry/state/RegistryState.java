@@ -3,6 +3,7 @@ package io.flotilla.registry.state;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.broker.memory.HeapSize;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,6 +21,11 @@ import org.pcollections.TreePSet;
  * only those of its private copy. Lookups take logarithmic time.
  */
 public final class RegistryState {
+    /** A version with its indexes and an ordinary name. */
+    private static final int ENTRY_BYTES = 700;
+
+    private static final int ORDINARY_NAME_BYTES = 128;
+
     public static final RegistryState EMPTY = new RegistryState();
 
     record Id(String context, int id) implements Comparable<Id> {
@@ -234,16 +240,28 @@ public final class RegistryState {
         return configs.size() + modes.size();
     }
 
-    /** The characters in all versions and configurations. */
+    /** The bytes of heap for the texts of all versions and configurations. */
     public long textSize() {
         return textSize;
     }
 
-    /** The characters in one subject's versions and configuration. */
+    /** The bytes of heap for all versions, configurations and modes beside their texts. */
+    public long entrySize() {
+        return (long) ENTRY_BYTES * (versionCount() + settingCount());
+    }
+
+    /** What a subject's name adds to {@link #textSize()} for each of its entries: nothing, unless it is unusually long. */
+    public static long nameSize(Subject subject) {
+        return Math.max(
+                0,
+                HeapSize.ofCharacters(subject.context()) + HeapSize.ofCharacters(subject.name()) - ORDINARY_NAME_BYTES);
+    }
+
+    /** The bytes of the texts of one subject's versions and configuration. */
     public long textSize(Subject subject) {
-        return configs.getOrDefault(subject, "").length()
+        return HeapSize.ofCharacters(configs.get(subject))
                 + versions(subject).values().stream()
-                        .mapToLong(version -> version.content().size())
+                        .mapToLong(version -> version.content().size() + nameSize(subject))
                         .sum();
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.broker.memory.HeapSize;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -50,6 +51,9 @@ public final class StateBuilder {
             } else {
                 put(key, parse(value), timestamp);
             }
+            if ((key.type() == Key.Type.CONFIG || key.type() == Key.Type.MODE) && existed != (value != null)) {
+                state.textSize += (existed ? -1 : 1) * RegistryState.nameSize(key.subject());
+            }
             state.spellings = state.spellings.after(key, spelledKey, value == null, existed);
         } catch (IllegalArgumentException e) {
             state.skippedRecords++;
@@ -93,8 +97,7 @@ public final class StateBuilder {
     }
 
     private void setConfig(Subject subject, @Nullable String config) {
-        state.textSize += Objects.toString(config, "").length()
-                - state.configs.getOrDefault(subject, "").length();
+        state.textSize += HeapSize.ofCharacters(config) - HeapSize.ofCharacters(state.configs.get(subject));
         state.configs = config == null ? state.configs.minus(subject) : state.configs.plus(subject, config);
     }
 
@@ -139,7 +142,7 @@ public final class StateBuilder {
 
     private void index(Version version, UUID hash, boolean present) {
         VersionKey key = version.key();
-        state.textSize += (present ? 1 : -1) * version.content().size();
+        state.textSize += (present ? 1 : -1) * (version.content().size() + RegistryState.nameSize(key.subject()));
         state.versionCount += present ? 1 : -1;
         state.byId = state.byId.with(new RegistryState.Id(key.subject().context(), version.id()), key, present);
         state.byHash = state.byHash.with(hash, key, present);

@@ -73,7 +73,7 @@ public final class Joins {
         Member known = group == null ? null : find(group, identity);
         long bytes = Member.heapBytes(command.protocols());
         if (known != null) {
-            return bytes - known.protocolBytes + command.clientId().length() - known.clientId.length();
+            return bytes - known.protocolBytes + HeapSize.of(command.clientId()) - HeapSize.of(known.clientId);
         }
         // A new id repeats the instance id or the client id.
         String id = identity.instanceId() == null ? command.clientId() : identity.instanceId();
