@@ -15,6 +15,8 @@
   <logger name="org.apache.iceberg.rest.ErrorHandlers" level="OFF" additivity="false"/>
   <logger name="org.apache.iceberg.rest.auth.OAuth2Util" level="OFF" additivity="false"/>
   <logger name="org.apache.iceberg.util.Tasks" level="OFF" additivity="false"/>
+  <!-- AWS's SDK prints what it signs and sends, with the session token, and the answers of credential providers. -->
+  <logger name="software.amazon.awssdk" level="OFF" additivity="false"/>
   <!-- Azure's SDK prints failed responses, which may quote a SAS or a token. The store reports each failure without them. -->
   <logger name="com.azure" level="OFF" additivity="false"/>
   <logger name="com.microsoft.aad" level="OFF" additivity="false"/>

@@ -122,11 +122,15 @@ class BrokerLogTest {
     }
 
     @Test
-    void noLevelShowsWhatMayQuoteTheCatalogsCredentials() throws JoranException {
+    void noLevelShowsWhatMayQuoteCredentials() throws JoranException {
         readDefaults();
         Path file = dir.resolve("broker.log");
         logger(Map.of("logging.file", file.toString())).warn("visible");
         for (String name : List.of(
+                "software.amazon.awssdk.http.auth.aws.internal.signer.V4RequestSigner",
+                "software.amazon.awssdk.request",
+                "com.azure.core.http.policy.HttpLoggingPolicy",
+                "com.microsoft.aad.msal4j.ConfidentialClientApplication",
                 "org.apache.hc.client5.http.wire",
                 "org.apache.hc.client5.http.headers",
                 "org.apache.iceberg.rest.ErrorHandlers",
