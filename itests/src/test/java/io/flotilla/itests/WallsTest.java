@@ -163,7 +163,7 @@ class WallsTest {
     @Test
     void yamlIsForApplyAlone() {
         noClasses()
-                .that(not(named("io.flotilla.cli.apply.YamlValue")))
+                .that(not(named("io.flotilla.cli.apply.YamlParser")))
                 .should()
                 .dependOnClassesThat(in("org.snakeyaml.."))
                 .check(PRODUCT);

@@ -74,6 +74,16 @@ final class DefinitionsReader {
 
     /** Reads files and folders, and standard input for {@code -}. Together they speak for the scopes that any of them names. */
     static Definitions read(List<Path> arguments, InputStream standardInput) throws IOException {
+        try {
+            return readAll(arguments, standardInput);
+        } catch (OutOfMemoryError e) {
+            // Each file has a limit, but many files or aliases add up. All that was read is garbage by now.
+            throw new CommandException(
+                    "the definitions do not fit the command's heap; apply each scope alone, or set FLOTILLA_OPTS=-Xmx2g");
+        }
+    }
+
+    private static Definitions readAll(List<Path> arguments, InputStream standardInput) throws IOException {
         DefinitionsReader reader = new DefinitionsReader();
         for (Path file : Source.files(arguments)) {
             YamlValue.documents(Source.read(file, standardInput)).forEach(reader::document);

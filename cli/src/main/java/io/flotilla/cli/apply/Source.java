@@ -98,6 +98,6 @@ record Source(String name, String text) {
             throw new CommandException(
                     name + " is larger than " + Amounts.bytes(MAX_BYTES) + "; split it into several files");
         }
-        return new Source(name, YamlValue.decode(name, bytes));
+        return new Source(name, YamlParser.decode(name, bytes));
     }
 }

@@ -2,38 +2,15 @@ package io.flotilla.cli.apply;
 
 import io.flotilla.broker.config.read.NearestName;
 import io.flotilla.cli.options.CommandException;
-import io.flotilla.cli.output.Escapes;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.Reader;
-import java.io.StringWriter;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.events.CollectionEndEvent;
-import org.snakeyaml.engine.v2.events.CollectionStartEvent;
-import org.snakeyaml.engine.v2.events.Event;
-import org.snakeyaml.engine.v2.events.ScalarEvent;
-import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
-import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import java.util.stream.Stream;
 
 /**
  * A value in a YAML or JSON file. Scalars stay the text that the user wrote, and no object is ever constructed from the file.
@@ -42,141 +19,82 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 final class YamlValue {
     private static final String MERGE = "<<";
     private static final int MAX_MERGES = 32;
-    private static final int MAX_DEPTH = 16;
-    private static final int MAX_ALIASES = 100_000;
     private static final Pattern PASTED = Pattern.compile("^[\\u2018\\u201c\\u201e]|[\\u00a0\\u200b\\ufeff]");
 
     private final String file;
-    private final Node node;
+    private final YamlNode node;
 
     /** Where the value is named: its key, or else the value itself. The node of an alias lies at its anchor. */
-    private final Node label;
+    private final YamlNode label;
 
-    private YamlValue(String file, Node node, Node label) {
+    private YamlValue(String file, YamlNode node, YamlNode label) {
         this.file = file;
         this.node = node;
         this.label = label;
     }
 
     /** Returns the documents of a source: at least one. */
-    static List<YamlValue> documents(Source source) {
+    static Stream<YamlValue> documents(Source source) {
         String file = source.name();
         String text = source.text();
         // JSON may be indented with tabs, and has none inside strings.
         text = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
-        LoadSettings settings = LoadSettings.builder()
-                .setCodePointLimit(Source.MAX_BYTES)
-                .setMaxAliasesForCollections(MAX_ALIASES)
-                .build();
-        try {
-            checkEvents(file, new Parse(settings).parseString(text));
-            List<YamlValue> documents = new ArrayList<>();
-            new Compose(settings)
-                    .composeAllFromString(text)
-                    .forEach(root -> documents.add(new YamlValue(file, root, root)));
-            if (documents.isEmpty()) {
-                throw new CommandException(file + " is empty; `flotilla export` writes a file to start from");
-            }
-            return documents;
-        } catch (MarkedYamlEngineException e) {
-            String context = e.getContext() == null || e.getContext().isEmpty() ? "" : e.getContext() + ": ";
-            throw error(file, e.getProblemMark(), "invalid YAML: " + context + e.getProblem());
-        } catch (YamlEngineException e) {
-            throw new CommandException(file + ": invalid YAML: " + e.getMessage());
+        List<YamlNode> roots = YamlParser.parse(file, text);
+        if (roots.isEmpty()) {
+            throw new CommandException(file + " is empty; `flotilla export` writes a file to start from");
         }
-    }
-
-    /** Decodes UTF-8, or UTF-16 with a byte order mark. */
-    static String decode(String file, byte[] bytes) throws IOException {
-        StringWriter text = new StringWriter();
-        try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
-            reader.transferTo(text);
-        } catch (CharacterCodingException e) {
-            throw new CommandException(file + " is not UTF-8; save it in that encoding");
-        }
-        return text.toString();
-    }
-
-    /** The composer recurses, so the depth is checked before it runs. */
-    private static void checkEvents(String file, Iterable<Event> events) {
-        int depth = 0;
-        for (Event event : events) {
-            Optional<String> tag = Optional.empty();
-            if (event instanceof CollectionStartEvent start) {
-                depth++;
-                tag = start.getTag();
-            } else if (event instanceof CollectionEndEvent) {
-                depth--;
-            } else if (event instanceof ScalarEvent scalar) {
-                tag = scalar.getTag();
-            }
-            if (depth > MAX_DEPTH) {
-                throw error(file, event.getStartMark(), "values are nested more than " + MAX_DEPTH + " deep");
-            }
-            if (tag.isPresent()) {
-                throw error(file, event.getStartMark(), "tags are not supported; quote a value that starts with !");
-            }
-        }
+        return roots.stream().map(root -> new YamlValue(file, root, root));
     }
 
     CommandException error(String problem) {
-        return error(file, node.getStartMark(), problem);
+        return YamlParser.error(file, node.line(), problem);
     }
 
     /** Returns the error for something that this value and an earlier one both define. */
     CommandException duplicate(String what, YamlValue first) {
-        return error(
+        return YamlParser.error(
                 file,
-                label.getStartMark(),
-                "duplicate " + what + ", also at " + place(first.file, first.label.getStartMark())
-                        + "; merge the two entries");
-    }
-
-    private static CommandException error(String file, Optional<Mark> mark, String problem) {
-        return new CommandException(place(file, mark) + ": " + Escapes.line(problem));
-    }
-
-    private static String place(String file, Optional<Mark> mark) {
-        return file + mark.map(at -> ":" + (at.getLine() + 1)).orElse("");
+                label.line(),
+                "duplicate " + what + ", also at " + first.file + ":" + first.label.line() + "; merge the two entries");
     }
 
     boolean isBlank() {
-        return node instanceof ScalarNode scalar
-                && scalar.isPlain()
-                && scalar.getValue().isEmpty();
+        return node instanceof YamlNode.Scalar scalar
+                && scalar.plain()
+                && scalar.text().isEmpty();
     }
 
     String text() {
-        if (!(node instanceof ScalarNode scalar)) {
+        if (!(node instanceof YamlNode.Scalar scalar)) {
             throw error("expected a single value");
         }
         if (isBlank()) {
             throw error("the value is missing; write \"\" for empty text");
         }
-        if (scalar.isPlain() && PASTED.matcher(scalar.getValue()).find()) {
-            throw error("'" + scalar.getValue()
+        if (scalar.plain() && PASTED.matcher(scalar.text()).find()) {
+            throw error("'" + scalar.text()
                     + "' has typographic quotes or an invisible character; retype it, or put it in \"\"");
         }
-        return scalar.getValue();
+        return scalar.text();
     }
 
     /** The items of a list. A single value counts as a list of one. */
     List<YamlValue> items(int max) {
-        if (node instanceof MappingNode) {
+        if (node instanceof YamlNode.Mapping) {
             throw error("expected a list; start each entry with \"- \"");
         }
-        if (!(node instanceof SequenceNode list)) {
+        if (!(node instanceof YamlNode.Sequence list)) {
             return isBlank() ? List.of() : List.of(this);
         }
-        requireAtMost(max, list.getValue());
-        return list.getValue().stream()
+        requireAtMost(max, list.items().size());
+        return list.items().stream()
                 .map(item -> new YamlValue(file, item, item))
                 .toList();
     }
 
     /** A single value, or a list's items joined by commas. */
     String joined(int max) {
-        return node instanceof SequenceNode
+        return node instanceof YamlNode.Sequence
                 ? items(max).stream().map(YamlValue::text).collect(Collectors.joining(","))
                 : text();
     }
@@ -224,10 +142,10 @@ final class YamlValue {
             Map<String, YamlValue> own = pending.remove(0).ownEntries(max, keyCheck);
             YamlValue merge = own.remove(MERGE);
             if (merge != null) {
-                pending.addAll(0, merge.node instanceof MappingNode ? List.of(merge) : merge.items(MAX_MERGES));
+                pending.addAll(0, merge.node instanceof YamlNode.Mapping ? List.of(merge) : merge.items(MAX_MERGES));
             }
             own.forEach(entries::putIfAbsent);
-            requireAtMost(max, entries.keySet());
+            requireAtMost(max, entries.size());
         }
         return entries;
     }
@@ -237,16 +155,17 @@ final class YamlValue {
         if (isBlank()) {
             return entries;
         }
-        if (!(node instanceof MappingNode mapping)) {
+        if (!(node instanceof YamlNode.Mapping mapping)) {
             throw error("expected lines of the form \"name: value\"");
         }
-        requireAtMost(max, mapping.getValue());
-        for (NodeTuple entry : mapping.getValue()) {
-            YamlValue key = new YamlValue(file, entry.getKeyNode(), entry.getKeyNode());
+        List<YamlNode> children = mapping.keysAndValues();
+        requireAtMost(max, children.size() / 2);
+        for (int i = 0; i < children.size(); i += 2) {
+            YamlValue key = new YamlValue(file, children.get(i), children.get(i));
             if (!key.text().equals(MERGE)) {
                 keyCheck.accept(key);
             }
-            YamlValue first = entries.put(key.text(), new YamlValue(file, entry.getValueNode(), key.node));
+            YamlValue first = entries.put(key.text(), new YamlValue(file, children.get(i + 1), key.node));
             if (first != null) {
                 throw key.duplicate("key '" + key.text() + "'", first);
             }
@@ -254,8 +173,8 @@ final class YamlValue {
         return entries;
     }
 
-    private void requireAtMost(int max, Collection<?> entries) {
-        if (entries.size() > max) {
+    private void requireAtMost(int max, int entries) {
+        if (entries > max) {
             throw error("at most " + max + " entries are allowed here");
         }
     }
