@@ -1,5 +1,6 @@
 package io.flotilla.cli;
 
+import io.flotilla.cli.output.HumanWriter;
 import org.jspecify.annotations.NullMarked;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -21,8 +22,7 @@ final class CompletionCommand implements Runnable {
 
     @Override
     public void run() {
-        spec.commandLine()
-                .getOut()
+        HumanWriter.forDocument(spec.commandLine().getOut())
                 .println(AutoComplete.bash(spec.root().name(), spec.root().commandLine()));
     }
 }

@@ -16,6 +16,7 @@ import io.flotilla.cli.local.LocalClusterException;
 import io.flotilla.cli.mirror.MirrorCommand;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Environment;
+import io.flotilla.cli.output.HumanWriter;
 import io.flotilla.cli.output.Output;
 import io.flotilla.cli.output.Terminal;
 import io.flotilla.cli.output.TerminalWriter;
@@ -168,8 +169,7 @@ public final class Flotilla implements Runnable, Environment {
             if (helped != null) {
                 return helped;
             }
-            command.setOut(outIsTerminal ? new TerminalWriter(command.getOut()) : command.getOut());
-            command.setErr(errIsTerminal ? new TerminalWriter(command.getErr()) : command.getErr());
+            escapeOutput(parsed, outIsTerminal, errIsTerminal);
             return new CommandLine.RunLast().execute(parsed);
         });
         int exitCode = command.execute(withoutNestedHelp(args));
@@ -178,6 +178,19 @@ public final class Flotilla implements Runnable, Environment {
             return CommandLine.ExitCode.SOFTWARE;
         }
         return exitCode;
+    }
+
+    /** Keeps users' text from steering a terminal, and from forging lines in output for people. */
+    private static void escapeOutput(CommandLine.ParseResult parsed, boolean outIsTerminal, boolean errIsTerminal) {
+        CommandLine command = parsed.commandSpec().commandLine();
+        PrintWriter out = outIsTerminal ? new TerminalWriter(command.getOut()) : command.getOut();
+        PrintWriter err = errIsTerminal ? new TerminalWriter(command.getErr()) : command.getErr();
+        List<CommandLine> path = parsed.asCommandLineList();
+        // Benchmarks and the simulator print whole reports, about their own clusters.
+        boolean isExtra = path.stream().anyMatch(each -> each.getCommand() instanceof ExtraCommand);
+        boolean isJson = path.stream().anyMatch(each -> each.getParseResult().matchedOptionValue("--json", false));
+        command.setOut(isExtra || isJson ? out : new HumanWriter(out));
+        command.setErr(isExtra ? err : new HumanWriter(err));
     }
 
     /** Returns the tree of all commands on the class path, for documenting them. It has no input and discards its output. */

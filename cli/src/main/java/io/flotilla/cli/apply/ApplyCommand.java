@@ -147,11 +147,10 @@ public final class ApplyCommand implements Callable<Integer> {
                 .map(OutOfScope::toString)
                 .toList();
         if (!changed.isEmpty()) {
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "warning: a scope limits only pruning, and the file changes these outside it; --only would refuse that:\n"
-                                    + list(changed));
+            PrintWriter err = spec.commandLine().getErr();
+            err.println(
+                    "warning: a scope limits only pruning, and the file changes these outside it; --only would refuse that:");
+            list(changed).lines().forEach(err::println);
         }
     }
 

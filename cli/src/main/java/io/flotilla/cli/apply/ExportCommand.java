@@ -4,6 +4,7 @@ import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.cli.options.BootstrapOption;
 import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.HumanWriter;
 import io.flotilla.cli.output.Json;
 import io.flotilla.client.ClientException;
 import io.flotilla.client.connection.KafkaClient;
@@ -64,7 +65,7 @@ public final class ExportCommand implements Runnable {
         }
         file.acls().removeIf(acl -> !file.scope().covers(acl));
         file.quotas().keySet().removeIf(target -> !file.scope().covers(target));
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = HumanWriter.forDocument(spec.commandLine().getOut());
         out.print(json ? DefinitionsWriter.json(file) : DefinitionsWriter.yaml(file));
         out.flush();
         if (!file.incomplete().isEmpty()) {

@@ -109,9 +109,9 @@ final class VerdictFormat {
                     outage.ended() ? "" : "at least ",
                     seconds(outage),
                     String.join(", ", outage.affected()));
-            out.println("    "
-                    + Objects.requireNonNullElse(outage.cause(), "no error, only slow answers")
-                            .replace("\n", "\n    "));
+            Objects.requireNonNullElse(outage.cause(), "no error, only slow answers")
+                    .lines()
+                    .forEach(line -> out.println("    " + line));
         }
         if (verdict.outageCount() > verdict.outages().size()) {
             out.println("... and " + (verdict.outageCount() - verdict.outages().size()) + " more");

@@ -157,7 +157,7 @@ final class ReturnOutput implements MirrorReturn.Listener {
         listing.without("problem").print(out, false);
         findings(report).forEach(out::println);
         out.println(NEVER_TRAVELS);
-        out.println(conclusion);
+        conclusion.lines().forEach(out::println);
     }
 
     private static Stream<String> findings(ReturnReport report) {

@@ -43,7 +43,9 @@ record StatusFormat(PrintWriter out, long nowMs) {
             out.println("There are no mirror links; `flotilla mirror create` makes one.");
         }
         for (int i = 0; i < links.size(); i++) {
-            out.print(i == 0 ? "" : System.lineSeparator());
+            if (i > 0) {
+                out.println();
+            }
             print(links.get(i), partitions);
         }
     }

@@ -39,7 +39,7 @@ public final class ProgressLine implements AutoCloseable {
 
     /** Prints a line that stays. */
     public void note(String text) {
-        out.println((terminal ? CLEAR_LINE : "") + Escapes.text(text));
+        out.println((terminal ? CLEAR_LINE : "") + Escapes.line(text));
     }
 
     /** Removes the bar. */

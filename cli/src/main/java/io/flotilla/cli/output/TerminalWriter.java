@@ -16,7 +16,13 @@ public final class TerminalWriter extends PrintWriter {
 
     /** Returns the way around the escaping, for the command's own colours and cursor movements. */
     public static PrintWriter unescaped(PrintWriter out) {
-        return out instanceof TerminalWriter escaping ? escaping.terminal : out;
+        PrintWriter document = HumanWriter.forDocument(out);
+        return document instanceof TerminalWriter escaping ? escaping.terminal : document;
+    }
+
+    /** Returns whether a terminal shows what a command prints through this writer. */
+    public static boolean isBehind(PrintWriter out) {
+        return HumanWriter.forDocument(out) instanceof TerminalWriter;
     }
 
     @Override

@@ -307,7 +307,7 @@ public final class ConsumeCommand implements Runnable {
         Decoding decoding = decode ? new Decoding(decoder(), this::warn) : null;
         try {
             UnaryOperator<RecordFormat.Part> shown =
-                    spec.commandLine().getOut() instanceof TerminalWriter ? RecordFormat::escaping : part -> part;
+                    TerminalWriter.isBehind(spec.commandLine().getOut()) ? RecordFormat::escaping : part -> part;
             format = json
                     ? shown.apply(
                             (from, record, to) -> RecordJson.write(from, record, outcome, decoding, headerMap, to))
@@ -444,7 +444,7 @@ public final class ConsumeCommand implements Runnable {
 
     private boolean printIfSelected(TopicPartition fromPartition, Record record) {
         if (scan.selects(fromPartition, record)) {
-            if (spec.commandLine().getOut() instanceof TerminalWriter) {
+            if (TerminalWriter.isBehind(spec.commandLine().getOut())) {
                 hideProgress();
             }
             return print(fromPartition, record);

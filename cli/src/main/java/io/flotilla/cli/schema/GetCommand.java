@@ -1,6 +1,7 @@
 package io.flotilla.cli.schema;
 
 import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.HumanWriter;
 import io.flotilla.cli.output.Json;
 import io.flotilla.schemas.client.RegistryClient;
 import io.flotilla.schemas.client.SchemaText;
@@ -60,7 +61,7 @@ final class GetCommand extends RegistryCommand {
                     "schema",
                     schema.text())));
         } else {
-            out().println(schema.indented());
+            HumanWriter.forDocument(out()).println(schema.indented());
         }
         return 0;
     }

@@ -66,7 +66,7 @@ final class ImportCommand extends RegistryCommand {
         RegistryClient target = connect();
         long start = System.nanoTime();
         SchemaImport work;
-        try (ProgressLine line = new ProgressLine(err, err instanceof TerminalWriter)) {
+        try (ProgressLine line = new ProgressLine(err, TerminalWriter.isBehind(err))) {
             work = new SchemaImport(source, target, (doing, done, total) -> {
                 if (stopping) {
                     throw new CommandException("interrupted; run the command again to continue");

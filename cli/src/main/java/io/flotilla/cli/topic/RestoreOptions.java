@@ -154,7 +154,7 @@ public final class RestoreOptions {
         }
         print.accept(result);
         spec.commandLine().getOut().flush();
-        restore.warnings().forEach(warning -> err.println("warning: " + warning));
+        restore.warnings().forEach(warning -> ("warning: " + warning).lines().forEach(err::println));
         if (!restore.problems().isEmpty()) {
             throw new CommandException(String.join("\n", restore.problems()));
         }

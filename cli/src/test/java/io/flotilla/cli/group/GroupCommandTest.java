@@ -34,15 +34,27 @@ class GroupCommandTest extends CommandFixture {
     }
 
     @Test
-    void whatACommandPrintsIsEscapedOnlyOnTheStreamsThatATerminalShows() throws IOException {
-        String id = "g\033[2J";
+    void aNameSteersNoTerminalAndForgesNoLineButJsonKeepsIt() throws IOException {
+        String id = "g\033[2J\nforged";
         try (FakeKafka kafka = withGroup(id)) {
             String[] describe = {"group", "describe", id, "-b", kafka.bootstrap()};
             Flotilla.run(InputStream.nullInputStream(), out, err, true, false, describe);
-            assertThat(out()).startsWith("Group g\\x1b[2J  state").contains("worker-1");
+            assertThat(out()).startsWith("Group g\\x1b[2J\\nforged  state").contains("worker-1");
             out.reset();
             Flotilla.run(InputStream.nullInputStream(), out, err, false, true, describe);
-            assertThat(out()).startsWith("Group " + id + "  state");
+            assertThat(out()).startsWith("Group g\\x1b[2J\\nforged  state");
+            out.reset();
+            Flotilla.run(
+                    InputStream.nullInputStream(),
+                    out,
+                    err,
+                    "group",
+                    "describe",
+                    id,
+                    "--json",
+                    "-b",
+                    kafka.bootstrap());
+            assertThat(out()).startsWith("{\n").contains("\"g\\u001b[2J\\nforged\"");
 
             Flotilla.run(
                     InputStream.nullInputStream(),

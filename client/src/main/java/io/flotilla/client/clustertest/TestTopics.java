@@ -68,7 +68,7 @@ final class TestTopics {
             deletion.accept(kafka);
         } catch (ClientException e) {
             if (e.error() != ErrorCode.GROUP_ID_NOT_FOUND && e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-                warnings.accept(e.getMessage() + "\ndelete it later: flotilla " + noun + " delete " + name);
+                warnings.accept(e.getMessage() + "; delete it later: flotilla " + noun + " delete " + name);
             }
         }
     }

@@ -99,7 +99,7 @@ public final class RestoreGuard {
 
     private void add(RestoreRisk risk, String finding) {
         if (!restore.options.accepted().contains(risk)) {
-            findings.computeIfAbsent(risk, first -> new ArrayList<>()).add(finding);
+            findings.computeIfAbsent(risk, first -> new ArrayList<>()).add(finding.replaceAll("\\R", "?"));
         }
     }
 

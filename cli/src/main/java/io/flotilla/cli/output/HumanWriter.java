@@ -1,0 +1,58 @@
+package io.flotilla.cli.output;
+
+import java.io.PrintWriter;
+import java.time.temporal.TemporalAccessor;
+import java.util.Arrays;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What commands print text for people through, on a terminal or not. Only {@code println} and a format's {@code %n} end a line. It applies
+ * {@link Escapes#line} to all else that is printed, so no name or setting can forge a line, whichever command shows it.
+ */
+@NullMarked
+public final class HumanWriter extends PrintWriter {
+    private final PrintWriter out;
+
+    public HumanWriter(PrintWriter out) {
+        super(out, true);
+        this.out = out;
+    }
+
+    /** Returns the writer for a document that has its own lines and quoting, such as YAML or a schema. */
+    public static PrintWriter forDocument(PrintWriter out) {
+        return out instanceof HumanWriter human ? human.out : out;
+    }
+
+    @Override
+    public void print(@Nullable String text) {
+        super.print(Escapes.line(String.valueOf(text)));
+    }
+
+    @Override
+    public void print(@Nullable Object value) {
+        print(String.valueOf(value));
+    }
+
+    @Override
+    public PrintWriter format(String format, @Nullable Object... arguments) {
+        return format(Locale.getDefault(Locale.Category.FORMAT), format, arguments);
+    }
+
+    @Override
+    public PrintWriter format(Locale locale, String format, @Nullable Object... arguments) {
+        out.format(
+                locale,
+                format,
+                Arrays.stream(arguments).map(HumanWriter::escaped).toArray());
+        return this;
+    }
+
+    /** Leaves the types that have their own conversions. */
+    private static Object escaped(@Nullable Object argument) {
+        return argument instanceof Number || argument instanceof Boolean || argument instanceof TemporalAccessor
+                ? argument
+                : Escapes.line(String.valueOf(argument));
+    }
+}
