@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class HumanWriter extends PrintWriter {
-    private final PrintWriter out;
+    private final PrintWriter document;
 
-    public HumanWriter(PrintWriter out) {
-        super(out, true);
-        this.out = out;
+    public HumanWriter(PrintWriter document) {
+        super(document, true);
+        this.document = document;
     }
 
     /** Returns the writer for a document that has its own lines and quoting, such as YAML or a schema. */
     public static PrintWriter forDocument(PrintWriter out) {
-        return out instanceof HumanWriter human ? human.out : out;
+        return out instanceof HumanWriter human ? human.document : out;
     }
 
     @Override
@@ -42,7 +42,7 @@ public final class HumanWriter extends PrintWriter {
 
     @Override
     public PrintWriter format(Locale locale, String format, @Nullable Object... arguments) {
-        out.format(
+        document.format(
                 locale,
                 format,
                 Arrays.stream(arguments).map(HumanWriter::escaped).toArray());
