@@ -58,7 +58,7 @@ public final class BatchFuzzer {
         }
         RecordBatch batch = new RecordBatch().wrap(bytes, 0);
         Fuzz.check(Records.list(batch, MAX_BYTES).size() == batch.recordCount(), "the record count is wrong");
-        ByteBuf copy = Recompression.recompress(HEAP, batch, Compression.NONE, 0, MAX_BYTES);
+        ByteBuf copy = Recompression.recompress(HEAP, batch, Compression.NONE, 0, MAX_BYTES, 4 * MAX_BYTES);
         BatchCheck again = VALIDATOR.validate(copy, BatchLimits.ofSize(4 * MAX_BYTES, MAX_BYTES), 0);
         copy.release();
         Fuzz.check(again instanceof BatchCheck.Valid, "a valid batch is invalid once decompressed: " + again);

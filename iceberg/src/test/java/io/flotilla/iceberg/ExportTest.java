@@ -9,6 +9,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.flotilla.iceberg.catalog.StoredProgress;
 import io.flotilla.iceberg.commit.Committer;
+import io.flotilla.wire.record.RecordCopy;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,8 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +100,29 @@ final class ExportTest {
             long committed = send(producer, "payments", 0);
             producer.commitTransaction();
             cluster.awaitRows("flotilla.payments", 0, List.of(0L, 2L, committed));
+        }
+    }
+
+    @Test
+    void aRecordThatDoesNotFitTheHeapWaitsUntilItIsDeleted() throws Exception {
+        try (TableCluster own = new TableCluster(1, Map.of());
+                var producer = own.producer(Map.of("compression.type", "gzip", "max.request.size", 32 << 20))) {
+            own.createTopic("giants", RAW);
+            int count = (int) (Runtime.getRuntime().maxMemory() / 32 / RecordCopy.HEADER_OVERHEAD_BYTES) + 1;
+            List<Header> headers = Collections.nCopies(count, new RecordHeader("", null));
+            send(producer, "giants", 0);
+            producer.send(new ProducerRecord<>("giants", 0, "key", "value", headers))
+                    .get();
+            send(producer, "giants", 0);
+
+            assertThat(own.awaitProblem("the record at offset 1 takes")).contains("Add heap");
+            own.awaitRows("flotilla.giants", 0, List.of(0L));
+
+            own.admin
+                    .deleteRecords(Map.of(new TopicPartition("giants", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+            own.awaitRows("flotilla.giants", 0, List.of(0L, 2L));
         }
     }
 

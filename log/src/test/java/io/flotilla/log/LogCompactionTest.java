@@ -157,7 +157,7 @@ class LogCompactionTest extends CompactedLog {
         ByteBuf compacted = UnpooledByteBufAllocator.DEFAULT.buffer();
         BitSet all = new BitSet();
         all.set(0);
-        KeptRecords.write(new RecordBatch().wrap(tombstone, 0), null, all, fixture.now - 1, compacted);
+        KeptRecords.write(new RecordBatch().wrap(tombstone, 0), all, fixture.now - 1, compacted);
         tombstone.release();
         fixture.log.append(compacted, 1, fixture.now);
         roll();

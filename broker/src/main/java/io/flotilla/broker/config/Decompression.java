@@ -3,7 +3,6 @@ package io.flotilla.broker.config;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.config.read.ConfigSource;
-import io.flotilla.wire.record.Compression;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
@@ -12,10 +11,12 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param recordBytes one record, without its length field
  * @param batchBytes all records of a batch
- * @param bufferBytes the records that the broker holds in memory together; at most {@code batchBytes}
  */
 @NullMarked
-public record Decompression(int recordBytes, int batchBytes, int bufferBytes) {
+public record Decompression(int recordBytes, int batchBytes) {
+    /** The usual limit for a batch, and the only one where the broker also compresses it again. */
+    public static final int USUAL_BATCH_BYTES = 64 << 20;
+
     /** How many times {@code max.message.bytes} a batch may decompress to, where that is above the usual limit. */
     private static final long MAX_EXPANSION = 64;
 
@@ -26,13 +27,12 @@ public record Decompression(int recordBytes, int batchBytes, int bufferBytes) {
                 TopicProperties.MAX_DECOMPRESSED_BYTES.effective(topic, layers).source() != ConfigSource.DEFAULT_CONFIG;
         int record = set ? TopicProperties.MAX_DECOMPRESSED_BYTES.value(topic, layers) : Integer.MAX_VALUE;
         if (TopicProperties.CLEANUP_POLICY.value(topic, layers).contains("compact")) {
-            // Compaction must be able to buffer a batch's records.
-            return new Decompression(record, Compression.MAX_BUFFERED_BYTES, Compression.MAX_BUFFERED_BYTES);
+            // Each compaction may rewrite the batch.
+            return new Decompression(record, USUAL_BATCH_BYTES);
         }
-        long usual = Math.max(
-                Compression.MAX_BUFFERED_BYTES, MAX_EXPANSION * TopicProperties.MAX_MESSAGE_BYTES.value(topic, layers));
-        return new Decompression(
-                record, toInt(set ? Math.max(usual, record + MAX_LENGTH_FIELD_BYTES) : usual), toInt(usual));
+        long usual =
+                Math.max(USUAL_BATCH_BYTES, MAX_EXPANSION * TopicProperties.MAX_MESSAGE_BYTES.value(topic, layers));
+        return new Decompression(record, toInt(set ? Math.max(usual, record + MAX_LENGTH_FIELD_BYTES) : usual));
     }
 
     private static int toInt(long bytes) {

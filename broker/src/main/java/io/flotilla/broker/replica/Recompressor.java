@@ -1,9 +1,9 @@
 package io.flotilla.broker.replica;
 
+import io.flotilla.broker.config.Decompression;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.replica.produce.ProduceResult;
 import io.flotilla.wire.frame.ErrorCode;
-import io.flotilla.wire.record.BatchFault;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.NativeCodecs;
@@ -55,7 +55,7 @@ public final class Recompressor {
             if (bytes < MAX_BYTES_PER_TASK) {
                 Result result = toTopicCodec(records, replica);
                 results.add(result);
-                // The buffer of a copy is at least as large as its decompressed records.
+                // The buffer of a copy is as large as its decompressed records, or larger than this limit.
                 bytes += result.batch() == null
                         ? MAX_BYTES_PER_TASK
                         : result.batch().capacity();
@@ -93,16 +93,12 @@ public final class Recompressor {
     }
 
     private static ByteBuf rewrite(RecordBatch batch, Compression codec, int level, ReplicaView replica) {
-        ByteBuf stored =
-                Recompression.recompress(replica.allocator(), batch, codec, level, Compression.MAX_BUFFERED_BYTES);
-        int size = stored.readableBytes();
-        int maxBytes = replica.limits().maxMessageBytes();
-        if (size > maxBytes) {
-            stored.release();
-            throw new InvalidBatchException(
-                    BatchFault.TOO_LARGE,
-                    "batch of " + size + " bytes as " + codec + ", max.message.bytes is " + maxBytes);
-        }
-        return stored;
+        return Recompression.recompress(
+                replica.allocator(),
+                batch,
+                codec,
+                level,
+                Decompression.USUAL_BATCH_BYTES,
+                replica.limits().maxMessageBytes());
     }
 }

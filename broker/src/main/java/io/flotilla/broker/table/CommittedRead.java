@@ -16,9 +16,6 @@ import java.util.concurrent.Executor;
 
 /** One attempt at {@link TableHost#read}. Lives on the replica's loop. */
 final class CommittedRead {
-    /** The topic's limit may have been higher when a batch arrived. */
-    private static final int MIN_BATCH_LIMIT = 256 << 20;
-
     private final ReplicaView replica;
     private final Executor blocking;
     private final int maxBytes;
@@ -132,13 +129,6 @@ final class CommittedRead {
                         .toList())
                 .records(batches)
                 .build();
-        return new CommittedRecords(
-                from,
-                next,
-                from - needed,
-                compacted,
-                term,
-                fetched,
-                Math.max(MIN_BATCH_LIMIT, replica.config().decompression().batchBytes()));
+        return new CommittedRecords(from, next, from - needed, compacted, term, fetched);
     }
 }

@@ -5,9 +5,8 @@ import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.BatchFault;
 import io.flotilla.wire.record.InvalidBatchException;
-import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.RecordReader;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -21,7 +20,6 @@ import java.util.function.LongBinaryOperator;
  * @param deletedOffsets how many offsets before the start the log deleted although the table needed them
  * @param leaderEpoch of the reading leader; no record so far has a higher one
  * @param fetched whole batches on the heap, which need no release
- * @param maxBatchBytes the limit for decompressing one batch
  */
 public record CommittedRecords(
         long startOffset,
@@ -29,8 +27,7 @@ public record CommittedRecords(
         long deletedOffsets,
         Compacted compacted,
         int leaderEpoch,
-        FetchResponse.Partition fetched,
-        int maxBatchBytes) {
+        FetchResponse.Partition fetched) {
     /** The offsets that compaction reached before the table did; none unless {@code from < to}. */
     public record Compacted(long from, long to) {}
 
@@ -58,16 +55,16 @@ public record CommittedRecords(
     }
 
     /**
-     * Visits the records in order; their buffers are valid only during the visit. Decompresses, so it must not run on an event loop.
+     * Visits the records in order; the visitor may read their fields. Decompresses, so it must not run on an event loop.
      *
      * @throws InvalidBatchException if a batch cannot be read
      */
-    public void forEach(Consumer<Record> visitor) {
+    public void forEach(Consumer<RecordReader> visitor) {
         forEach(visitor, batch -> {});
     }
 
     /** Also visits the markers and aborted batches, which a consumer skips. */
-    public void forEach(Consumer<Record> visitor, Consumer<RecordBatch> hidden) {
+    public void forEach(Consumer<RecordReader> visitor, Consumer<RecordBatch> hidden) {
         AbortedBatches aborted = new AbortedBatches(fetched);
         BatchCursor cursor = new BatchCursor().wrap(Objects.requireNonNull(fetched.records()));
         while (cursor.next() == BatchCursor.Step.BATCH) {
@@ -79,11 +76,13 @@ public record CommittedRecords(
             if (aborted.hides(batch)) {
                 hidden.accept(batch);
             } else if (batch.recordCount() > 0) {
-                Records.forEach(batch, maxBatchBytes, record -> {
-                    if (record.offset() >= startOffset) {
-                        visitor.accept(record);
+                try (RecordReader record = new RecordReader(batch)) {
+                    while (record.next()) {
+                        if (record.offset() >= startOffset) {
+                            visitor.accept(record);
+                        }
                     }
-                });
+                }
             }
         }
     }

@@ -113,6 +113,11 @@ public final class KafkaClient implements AutoCloseable {
         return new KafkaClient(bootstrap, renamed, operationTimeoutMs, failure -> false);
     }
 
+    /** The most memory that one response, or one record in it, may take. */
+    public int maxResponseBytes() {
+        return profile.maxResponseBytes();
+    }
+
     /** Changes how long each later operation may take, with all its retries. */
     public void setTimeoutMs(long timeoutMs) {
         this.timeoutMs = timeoutMs;

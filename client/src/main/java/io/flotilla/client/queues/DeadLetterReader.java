@@ -102,7 +102,7 @@ public final class DeadLetterReader {
                 (partition, record) -> {
                     DeadLetter.of(group, partition, record).ifPresent(letter -> {
                         letters.add(letter);
-                        bytes[0] += Originals.size(record);
+                        bytes[0] += Originals.size(record) + Originals.headerOverhead(letter.copy());
                     });
                     return letters.size() < maxLetters && bytes[0] < MAX_BYTES;
                 },

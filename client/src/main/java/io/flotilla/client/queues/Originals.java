@@ -13,6 +13,7 @@ import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.Topics;
 import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.RecordCopy;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.List;
@@ -68,7 +69,7 @@ final class Originals {
                     (same, record) -> {
                         if (offsets.contains(record.offset())) {
                             found.put(new Origin(partition, record.offset()), record.detached());
-                            bytes += size(record);
+                            bytes += size(record) + headerOverhead(record);
                         }
                         return record.offset() < offsets.last() && !isOverfull();
                     },
@@ -124,6 +125,11 @@ final class Originals {
                 + record.headers().stream()
                         .mapToLong(header -> header.key().length() + size(header.value()))
                         .sum();
+    }
+
+    /** The heap that the objects of its headers take. */
+    static long headerOverhead(@Nullable Record record) {
+        return record == null ? 0 : (long) record.headers().size() * RecordCopy.HEADER_OVERHEAD_BYTES;
     }
 
     private static long size(@Nullable ByteBuf bytes) {

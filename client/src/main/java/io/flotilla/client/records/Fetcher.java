@@ -304,7 +304,11 @@ public final class Fetcher {
             if (!batch.isControl() && (isAborted == abortedOnly || isolation == Isolation.READ_UNCOMMITTED)) {
                 Outcome outcome = isAborted ? Outcome.ABORTED : outcomeOf(batch, outcomes);
                 goOn = FetchedBatches.forEachRecord(
-                        partition, batch, record -> deliver(partition, record, outcome, handler));
+                        partition,
+                        batch,
+                        positions.get(partition),
+                        client.maxResponseBytes(),
+                        record -> deliver(partition, record, outcome, handler));
             }
             if (goOn) {
                 positions.merge(partition, Math.min(batch.nextOffset(), end(partition)), Math::max);

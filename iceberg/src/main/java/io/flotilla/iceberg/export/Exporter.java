@@ -14,10 +14,12 @@ import io.flotilla.iceberg.catalog.CatalogClient;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.rows.Decoding;
 import io.flotilla.iceberg.rows.TableWriter;
+import io.flotilla.iceberg.rows.WholeRecords;
 import io.flotilla.wire.message.ExportTableResponse.Export;
 import io.flotilla.wire.message.ExportTableResponse.File;
 import io.flotilla.wire.message.ExportTableResponse.Range;
 import io.flotilla.wire.record.Record;
+import io.flotilla.wire.record.RecordReader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -189,7 +191,7 @@ public final class Exporter {
         private long skipped;
         private long errorRows;
 
-        /** Whether the writer was full before the last read's last record. */
+        /** Whether it stopped before the last read's last record, because the writer was full or a record too large. */
         private boolean cutShort;
 
         Cursor(int partition, long from, CommittedRecords first, long divergedOffset) {
@@ -206,7 +208,7 @@ public final class Exporter {
         }
 
         void copyUntil(long deadlineNanos) {
-            while (isBehind() && !isFull() && core.clock().nanoTime() - deadlineNanos < 0) {
+            while (isBehind() && !cutShort && !isFull() && core.clock().nanoTime() - deadlineNanos < 0) {
                 CommittedRecords records = read(partition, next, READ_BYTES);
                 if (records == null) {
                     return;
@@ -218,15 +220,26 @@ public final class Exporter {
             }
         }
 
-        private void write(Record record) {
+        private void write(RecordReader reader) {
             if (cutShort) {
                 return;
             }
-            if (isFull()) {
+            Record record = isFull() ? null : readWhole(reader);
+            if (record == null) {
                 cutShort = true;
-                next = record.offset();
+                next = reader.offset();
             } else if (!writer().write(partition, record)) {
                 errorRows++;
+            }
+        }
+
+        /** Returns null if the record is too large, which holds up only its partition. */
+        private @Nullable Record readWhole(RecordReader reader) {
+            try {
+                return WholeRecords.read(reader, core.memory());
+            } catch (WholeRecords.TooLargeException e) {
+                problem = "Cannot export partition " + partition + ": " + e.getMessage();
+                return null;
             }
         }
 

@@ -14,6 +14,7 @@ import io.flotilla.iceberg.catalog.StoredProgress;
 import io.flotilla.iceberg.export.RegistryLookup;
 import io.flotilla.iceberg.progress.Progress;
 import io.flotilla.iceberg.rows.TableReader;
+import io.flotilla.iceberg.rows.WholeRecords;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.VerifyTableRequest;
 import io.flotilla.wire.message.VerifyTableResponse;
@@ -96,8 +97,9 @@ final class Verifier {
             // Retention may overtake the comparison.
             comparison.skip(offset, records.startOffset());
             records.forEach(
-                    record ->
-                            comparison.record(record.offset(), row -> reader.matches(request.partition(), record, row)),
+                    record -> comparison.record(
+                            record.offset(),
+                            row -> reader.matches(request.partition(), WholeRecords.read(record, core.memory()), row)),
                     batch -> comparison.hidden(batch.baseOffset(), batch.nextOffset()));
             offset = records.nextOffset();
         }

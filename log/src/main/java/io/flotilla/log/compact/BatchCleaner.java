@@ -1,24 +1,21 @@
 package io.flotilla.log.compact;
 
-import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.KeptRecords;
 import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Decides what of a batch stays. A record stays if it is the newest of its key, as far as the map of keys reaches, and all
  * after that. A tombstone that is the newest stays for a time: its batch is given the end of that time when this log's
  * compaction meets it first (KIP-534), and then until every replica has it and nothing that it deletes, for one that lacks it would keep that.
- * Records without a key cannot be the newest of anything and go, as in Kafka. A batch that cannot be opened stays: it is
- * too large, or from a version that stored compressed batches unchecked.
+ * Records without a key cannot be the newest of anything and go, as in Kafka. A batch that cannot be opened or
+ * rebuilt stays: it would grow too much, or is from a version that stored compressed batches unchecked.
  *
  * <p>Batches of aborted transactions go, and those of committed ones lose their transactional bit. A marker therefore decides nothing
  * once every replica has compacted past it, and then goes like a tombstone. Not thread-safe.
@@ -34,7 +31,7 @@ final class BatchCleaner {
     /** The map tells nothing of records from here on. */
     private final long mapEnd;
 
-    private final RecordCursor cursor = new RecordCursor();
+    private final KeyedRecords records;
     private final RecordBatch written = new RecordBatch();
     private final BitSet kept = new BitSet();
     /** Offset of the first tombstone that stays in the batch at hand, or {@link #NO_TOMBSTONE}. */
@@ -48,6 +45,7 @@ final class BatchCleaner {
     BatchCleaner(CompactionPlan plan, KeyScan keys, AbortedBatches aborted) {
         this.plan = plan;
         this.keys = keys;
+        this.records = new KeyedRecords(plan.secret());
         this.aborted = aborted;
         this.mapEnd = keys.end();
         this.remembered = plan.producerBatches().clone();
@@ -90,10 +88,8 @@ final class BatchCleaner {
     }
 
     private boolean cleanRecords(RecordBatch batch, CompactedFile target) throws IOException {
-        ByteBuf body = null;
         try {
-            body = decompress(batch);
-            int records = choose(batch, body, target);
+            choose(batch, target);
             count(batch, kept.cardinality());
             boolean keepsTombstones = firstTombstone != NO_TOMBSTONE && batch.lastOffset() < mapEnd;
             boolean setsHorizon = keepsTombstones && isMetFirst(batch);
@@ -104,20 +100,15 @@ final class BatchCleaner {
             if (kept.isEmpty()) {
                 return removeUnlessRemembered(batch, target);
             }
-            if (kept.cardinality() == records && !setsHorizon) {
+            if (kept.cardinality() == batch.recordCount() && !setsHorizon) {
                 return keepRecords(batch, target);
             }
             long horizon = setsHorizon ? plan.deleteHorizon() : RecordBatch.NO_TIMESTAMP;
-            ByteBuf from = body;
-            put(batch, target, out -> KeptRecords.write(batch, from, kept, horizon, out));
+            put(batch, target, out -> KeptRecords.write(batch, kept, horizon, out));
             return true;
         } catch (InvalidBatchException e) {
             unreadableBatches++;
             return keepRecords(batch, target);
-        } finally {
-            if (body != null) {
-                body.release();
-            }
         }
     }
 
@@ -161,7 +152,7 @@ final class BatchCleaner {
         if (metFirst) {
             kept.clear();
             kept.set(0);
-            target.put(out -> KeptRecords.write(marker, null, kept, horizon, out));
+            target.put(out -> KeptRecords.write(marker, kept, horizon, out));
         } else {
             target.keep(marker);
         }
@@ -178,43 +169,11 @@ final class BatchCleaner {
         return unreadableBatches;
     }
 
-    /** The records of a compressed batch; null if they can be read where they are. */
-    static ByteBuf decompress(RecordBatch batch) {
-        return batch.compression() == Compression.NONE
-                ? null
-                : batch.compression()
-                        .decompress(
-                                batch.buffer(),
-                                batch.recordsPosition(),
-                                batch.recordsSizeInBytes(),
-                                Compression.MAX_BUFFERED_BYTES);
-    }
-
-    /** Passes the records of a batch until one is refused; whether all were taken. */
-    static boolean forEach(RecordBatch batch, ByteBuf body, RecordCursor cursor, Predicate<RecordCursor> visitor) {
-        if (body == null) {
-            cursor.wrap(batch);
-        } else {
-            cursor.wrap(batch, body);
-        }
-        while (cursor.next() == RecordCursor.Step.RECORD) {
-            if (!visitor.test(cursor)) {
-                return false;
-            }
-        }
-        if (cursor.problem() != null) {
-            throw new InvalidBatchException(
-                    io.flotilla.wire.record.BatchFault.MALFORMED_RECORDS,
-                    "the batch at offset " + batch.baseOffset() + ": " + cursor.problem());
-        }
-        return true;
-    }
-
-    private int choose(RecordBatch batch, ByteBuf body, CompactedFile target) {
+    private void choose(RecordBatch batch, CompactedFile target) {
         kept.clear();
         firstTombstone = NO_TOMBSTONE;
         boolean expired = !isMetFirst(batch) && plan.nowMs() >= batch.deleteHorizon();
-        forEach(batch, body, cursor, record -> {
+        records.forEach(batch, record -> {
             if (stays(record, expired)) {
                 kept.set(record.index());
                 if (!record.hasValue()) {
@@ -225,7 +184,6 @@ final class BatchCleaner {
             }
             return true;
         });
-        return batch.recordCount();
     }
 
     /**
@@ -236,7 +194,7 @@ final class BatchCleaner {
         return !batch.hasDeleteHorizon() || batch.lastOffset() >= plan.firstDirtyOffset();
     }
 
-    private boolean stays(RecordCursor record, boolean expired) {
+    private boolean stays(KeyedRecords.Entry record, boolean expired) {
         if (record.offset() >= mapEnd || record.offset() == plan.lastOffset()) {
             return true;
         }

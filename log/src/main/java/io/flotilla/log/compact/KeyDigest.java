@@ -1,7 +1,6 @@
 package io.flotilla.log.compact;
 
 import io.flotilla.log.model.HashSecret;
-import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,26 +17,39 @@ final class KeyDigest {
     private long high;
     private long low;
 
+    /** The bytes of the key after its last whole word. */
+    private long tail;
+
+    private int keyBytes;
+
     KeyDigest(HashSecret secret) {
         this.secret = secret;
     }
 
-    /** Becomes the digest of the key's readable bytes. */
-    KeyDigest of(ByteBuf key) {
+    /** Starts on a key. */
+    void reset() {
+        tail = 0;
+        keyBytes = 0;
         v0 = secret.first() ^ 0x736f6d6570736575L;
         v1 = secret.second() ^ 0x646f72616e646f6dL ^ 0xee;
         v2 = secret.first() ^ 0x6c7967656e657261L;
         v3 = secret.second() ^ 0x7465646279746573L;
-        int at = key.readerIndex();
-        int end = key.writerIndex();
-        long last = (long) (end - at) << 56;
-        for (; end - at >= Long.BYTES; at += Long.BYTES) {
-            absorb(key.getLongLE(at));
+    }
+
+    /** Takes the key's next bytes. */
+    void update(byte[] bytes, int offset, int length) {
+        for (int i = offset; i < offset + length; i++) {
+            tail |= (bytes[i] & 0xffL) << (keyBytes % Long.BYTES * Byte.SIZE);
+            if (++keyBytes % Long.BYTES == 0) {
+                absorb(tail);
+                tail = 0;
+            }
         }
-        for (int shift = 0; at < end; at++, shift += Byte.SIZE) {
-            last |= (key.getByte(at) & 0xffL) << shift;
-        }
-        absorb(last);
+    }
+
+    /** Becomes the digest of the bytes since the {@link #reset}. */
+    KeyDigest finish() {
+        absorb(tail | (long) keyBytes << 56);
         v2 ^= 0xee;
         low = squeeze();
         v1 ^= 0xdd;

@@ -3,8 +3,6 @@ package io.flotilla.log.compact;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.RecordCursor;
-import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +24,10 @@ final class KeyScan {
     private final CompactionPlan plan;
     private final AbortedBatches aborted;
     private final List<CompactionPlan.Source> segments;
-    private final KeyDigest digest;
     private final KeyOffsets keys;
     private final ReplacedOffsets replaced;
     private final @Nullable SeenKeys seen;
-    private final RecordCursor cursor = new RecordCursor();
+    private final KeyedRecords records;
 
     /** The scan has taken all dirty records below this offset. */
     private long end;
@@ -42,7 +39,7 @@ final class KeyScan {
     KeyScan(CompactionPlan plan, AbortedBatches aborted) {
         this.plan = plan;
         this.aborted = aborted;
-        this.digest = new KeyDigest(plan.secret());
+        this.records = new KeyedRecords(plan.secret());
         this.end = plan.firstDirtyOffset();
         List<CompactionPlan.Source> dirty = plan.segments().stream()
                 .filter(segment -> segment.endOffset() > plan.firstDirtyOffset())
@@ -76,22 +73,16 @@ final class KeyScan {
 
     private void addRecords(RecordBatch batch) {
         previousOffset = batch.baseOffset() - 1;
-        ByteBuf body = null;
         try {
-            body = BatchCleaner.decompress(batch);
-            full = !BatchCleaner.forEach(batch, body, cursor, record -> addRecord(batch, record));
+            full = !records.forEach(batch, record -> addRecord(batch, record));
         } catch (InvalidBatchException e) {
             // It stays as it is, and with it those of its records whose keys are in the map by now.
             replaced.setSpecial(batch);
-        } finally {
-            if (body != null) {
-                body.release();
-            }
         }
     }
 
     /** Returns whether the record fitted. */
-    private boolean addRecord(RecordBatch batch, RecordCursor record) {
+    private boolean addRecord(RecordBatch batch, KeyedRecords.Entry record) {
         long offset = record.offset();
         if (offset <= previousOffset || offset > batch.lastOffset()) {
             // Early releases stored compressed batches unchecked. In such a log, an offset may not identify a record.
@@ -104,16 +95,15 @@ final class KeyScan {
         if (!record.hasKey()) {
             return true;
         }
-        digest.of(record.key());
-        boolean isNew = seen != null && seen.add(digest);
+        boolean isNew = seen != null && seen.add(record.key());
         if (offset < plan.firstDirtyOffset()) {
             return true;
         }
         dirtyRecords++;
-        return isNew || map(offset);
+        return isNew || map(record.key(), offset);
     }
 
-    private boolean map(long offset) {
+    private boolean map(KeyDigest digest, long offset) {
         long older = keys.put(digest, offset);
         if (older == KeyOffsets.FULL) {
             end = offset;
@@ -134,10 +124,10 @@ final class KeyScan {
     }
 
     /** Whether the scan took a newer record with this one's key. The record must have a key, and lie below the {@link #end}. */
-    boolean isReplaced(RecordCursor record) {
+    boolean isReplaced(KeyedRecords.Entry record) {
         return replaced.covers(record.offset())
                 ? replaced.contains(record.offset())
-                : keys.get(digest.of(record.key())) > record.offset();
+                : keys.get(record.key()) > record.offset();
     }
 
     /** See {@link ReplacedOffsets#count}. */

@@ -12,7 +12,8 @@ import io.flotilla.log.write.LogWriter;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RaftEntryBatch;
 import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.RecordCopy;
+import io.flotilla.wire.record.RecordReader;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import java.util.function.Consumer;
 
 /** Checks one partition's directory: each segment, batch by batch, and that indexes and snapshots say what segments say. */
 final class PartitionCheck {
-    private static final int MOST_DECOMPRESSED_BYTES = 1 << 29;
 
     private final FileSystem files;
     private final Path directory;
@@ -242,7 +242,13 @@ final class PartitionCheck {
             if (batch.isRaftEntry()) {
                 RaftEntryBatch.parse(batch);
             } else {
-                Records.forEach(batch, MOST_DECOMPRESSED_BYTES, record -> records++);
+                try (RecordReader reader = new RecordReader(batch)) {
+                    while (reader.next()) {
+                        // Copies nothing, and checks the lengths.
+                        reader.readFields(new RecordCopy(0));
+                        records++;
+                    }
+                }
             }
         } catch (InvalidBatchException | IndexOutOfBoundsException e) {
             // The checksum is right, so this is what came from the producer.

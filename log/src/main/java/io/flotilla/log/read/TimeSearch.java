@@ -1,5 +1,6 @@
 package io.flotilla.log.read;
 
+import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.ShortageException;
@@ -11,10 +12,11 @@ import io.flotilla.log.segment.FileRange;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.RecordReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -23,7 +25,9 @@ import java.util.List;
  * be. Blocking, for background threads; stateless.
  */
 public final class TimeSearch {
-    private static final int MOST_DECOMPRESSED_BYTES = 128 << 20;
+    /** A larger batch is read from its file in pieces, because many searches run at once. */
+    private static final int MAX_LOADED_BYTES = 1 << 20;
+
     private static final long UNKNOWN_OFFSET = -1;
 
     /**
@@ -209,13 +213,24 @@ public final class TimeSearch {
         if (file == null) {
             return header;
         }
-        ByteBuffer bytes = ByteBuffer.allocate(header.sizeInBytes());
-        int length = file.read(bytes, position);
-        RecordBatch batch = new RecordBatch().wrap(Unpooled.wrappedBuffer(bytes.array()), 0);
-        if (length < bytes.capacity() || !batch.isCrcValid()) {
-            throw new DamagedLogException(new Damage(range.file(), position, "CRC mismatch"));
+        int size = header.sizeInBytes();
+        ByteBuf bytes;
+        if (size > MAX_LOADED_BYTES) {
+            // Never released, because that would close the caller's file.
+            bytes = FileBytes.of(file, position, size);
+        } else {
+            byte[] loaded = new byte[size];
+            bytes = Unpooled.wrappedBuffer(loaded, 0, Math.max(0, file.read(ByteBuffer.wrap(loaded), position)));
         }
-        return batch;
+        try {
+            if (bytes.readableBytes() < size
+                    || !new RecordBatch().wrap(bytes, 0).isCrcValid()) {
+                throw new DamagedLogException(new Damage(range.file(), position, "CRC mismatch"));
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        return new RecordBatch().wrap(bytes, 0);
     }
 
     private static RecordPosition firstIn(RecordBatch batch, Scope scope, long timestamp) {
@@ -244,12 +259,12 @@ public final class TimeSearch {
     }
 
     private static void forEachInScope(RecordBatch batch, Scope scope, RecordVisitor visitor) {
-        try {
-            Records.forEach(batch, MOST_DECOMPRESSED_BYTES, record -> {
+        try (RecordReader record = new RecordReader(batch)) {
+            while (record.next()) {
                 if (record.offset() >= scope.fromOffset() && record.offset() < scope.limitOffset()) {
                     visitor.visit(record.offset(), record.timestamp());
                 }
-            });
+            }
         } catch (InvalidBatchException e) {
             // What was written stands there but this broker cannot open it: as exact as can be.
             visitor.visit(Math.max(batch.baseOffset(), scope.fromOffset()), batch.maxTimestamp());

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.model.HashSecret;
-import io.netty.buffer.Unpooled;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,7 +21,12 @@ class KeyDigestTest {
         "ключ-ключ-ключ, 55C088653C45C9EDE50A4A1B55AB4142"
     })
     void isSipHash(String key, String expected) {
-        KeyDigest digest = new KeyDigest(SECRET).of(Unpooled.wrappedBuffer(key.getBytes(UTF_8)));
+        byte[] bytes = key.getBytes(UTF_8);
+        KeyDigest digest = new KeyDigest(SECRET);
+        digest.reset();
+        digest.update(bytes, 0, bytes.length / 3);
+        digest.update(bytes, bytes.length / 3, bytes.length - bytes.length / 3);
+        digest.finish();
         assertThat("%016X%016X".formatted(Long.reverseBytes(digest.low()), Long.reverseBytes(digest.high())))
                 .isEqualTo(expected);
     }

@@ -5,13 +5,12 @@ import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.record.BatchCursor;
 import io.flotilla.wire.record.BatchFault;
+import io.flotilla.wire.record.FieldSink;
 import io.flotilla.wire.record.InvalidBatchException;
-import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
-import io.flotilla.wire.record.RecordHeader;
-import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.RecordProbe;
+import io.flotilla.wire.record.RecordReader;
 import io.flotilla.wire.record.TimestampType;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,9 +18,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reduces fetched records to a digest of each field: the first 64 bits of SHA-256 over a secret and the field. Without the secret,
@@ -53,27 +54,22 @@ public final class RecordDigests {
     private final MessageDigest sha = sha256();
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
     private final byte[] secret;
-    private final int maxDecompressedBytes;
     private final long shift;
     private long pageBytes;
 
     /** The digests of all records from the offset that was asked for up to {@code nextOffset}, in order. */
     public record Page(List<Digest> digests, long nextOffset) {}
 
-    /**
-     * @param scope names the partition; digests of different scopes are unrelated
-     * @param maxDecompressedBytes the limit for one batch
-     */
-    public RecordDigests(byte[] secret, String scope, int maxDecompressedBytes) {
-        this(secret, scope, maxDecompressedBytes, 0);
+    /** @param scope names the partition; digests of different scopes are unrelated */
+    public RecordDigests(byte[] secret, String scope) {
+        this(secret, scope, 0);
     }
 
     /** @param shift gives the fields of a record the digests that they would have at an offset that is higher by this much */
-    public RecordDigests(byte[] secret, String scope, int maxDecompressedBytes, long shift) {
+    public RecordDigests(byte[] secret, String scope, long shift) {
         this.shift = shift;
         sha.update(secret);
         this.secret = Arrays.copyOf(sha.digest(scope.getBytes(StandardCharsets.UTF_8)), SECRET_BYTES);
-        this.maxDecompressedBytes = maxDecompressedBytes;
     }
 
     /** Returns the request whose answer {@link #of} takes. */
@@ -100,7 +96,7 @@ public final class RecordDigests {
      * Digests the records of a {@code read_committed} fetch from offset {@code from}, below {@code limit}. A page has limits, so it may
      * end before the fetched records do.
      *
-     * @throws InvalidBatchException if the first batch is corrupt, too large or of an old format; a later one ends the page
+     * @throws InvalidBatchException if the first batch is corrupt or of an old format; a later one ends the page
      */
     public Page of(FetchResponse.Partition fetched, long from, long limit) {
         List<Digest> digests = new ArrayList<>();
@@ -138,38 +134,83 @@ public final class RecordDigests {
         if (!batch.isControl() && batch.recordCount() > 0) {
             int flags = (aborted ? ABORTED : 0)
                     | (batch.timestampType() == TimestampType.LOG_APPEND_TIME ? LOG_APPEND_TIME : 0);
-            Records.forEach(batch, maxDecompressedBytes, record -> {
-                if (record.offset() >= from && record.offset() < limit && digests.size() < MAX_PAGE_RECORDS) {
-                    digests.add(digest(record, flags));
+            try (RecordReader record = new RecordReader(batch)) {
+                while (digests.size() < MAX_PAGE_RECORDS && record.next()) {
+                    if (record.offset() >= from && record.offset() < limit) {
+                        digests.add(new RecordDigest(record, flags).read());
+                    }
                 }
-            });
+            }
         }
         return digests.size() == MAX_PAGE_RECORDS
                 ? digests.get(digests.size() - 1).offset() + 1
                 : Math.max(from, Math.min(batch.nextOffset(), limit));
     }
 
-    private Digest digest(Record record, int batchFlags) {
-        begin(Field.TIMESTAMP, record.offset() + shift);
-        update(record.timestamp());
-        long timestamp = finish();
-        begin(Field.KEY, 0);
-        update(record.key());
-        long key = finish();
-        begin(Field.VALUE, record.offset() + shift);
-        update(record.value());
-        long value = finish();
-        begin(Field.HEADERS, record.offset() + shift);
-        for (RecordHeader header : record.headers()) {
-            update(Unpooled.wrappedBuffer(header.key().getBytes(StandardCharsets.UTF_8)));
-            update(header.value());
+    /** Digests the fields of one record as they stream by. All headers share one digest. */
+    private final class RecordDigest implements FieldSink {
+        private final RecordReader record;
+        private final Map<Field, Long> results = new EnumMap<>(Field.class);
+        private Field current = Field.TIMESTAMP;
+        private int flags;
+
+        RecordDigest(RecordReader record, int batchFlags) {
+            this.record = record;
+            this.flags = batchFlags;
         }
-        long headers = finish();
-        int flags = batchFlags | (record.key() == null ? NO_KEY : 0) | (record.value() == null ? NO_VALUE : 0);
-        return new Digest(record.offset(), (byte) flags, timestamp, key, value, headers);
+
+        Digest read() {
+            // A malformed record may have left a digest unfinished.
+            sha.reset();
+            start(Field.TIMESTAMP, record.offset() + shift);
+            update(record.timestamp());
+            record.readFields(this);
+            moveTo(Field.HEADERS);
+            return new Digest(
+                    record.offset(),
+                    (byte) flags,
+                    result(Field.TIMESTAMP),
+                    result(Field.KEY),
+                    result(Field.VALUE),
+                    finish());
+        }
+
+        @Override
+        public void begin(RecordProbe.Field field, int length) {
+            switch (field) {
+                case KEY -> {
+                    moveTo(Field.KEY);
+                    flags |= length < 0 ? NO_KEY : 0;
+                }
+                case VALUE -> {
+                    moveTo(Field.VALUE);
+                    flags |= length < 0 ? NO_VALUE : 0;
+                }
+                case HEADER_NAME, HEADER_VALUE -> moveTo(Field.HEADERS);
+            }
+            update(length);
+        }
+
+        @Override
+        public void accept(byte[] bytes, int offset, int length) {
+            pageBytes += length;
+            sha.update(bytes, offset, length);
+        }
+
+        private void moveTo(Field next) {
+            if (next != current) {
+                results.put(current, finish());
+                current = next;
+                start(next, next == Field.KEY ? 0 : record.offset() + shift);
+            }
+        }
+
+        private long result(Field field) {
+            return Objects.requireNonNull(results.get(field));
+        }
     }
 
-    private void begin(Field field, long offset) {
+    private void start(Field field, long offset) {
         sha.update(secret);
         sha.update((byte) field.name().charAt(0));
         update(offset);
@@ -177,14 +218,6 @@ public final class RecordDigests {
 
     private void update(long value) {
         sha.update(number.putLong(0, value).array());
-    }
-
-    private void update(@Nullable ByteBuf bytes) {
-        update(bytes == null ? -1 : bytes.readableBytes());
-        if (bytes != null) {
-            pageBytes += bytes.readableBytes();
-            sha.update(bytes.nioBuffer());
-        }
     }
 
     private long finish() {

@@ -32,6 +32,11 @@ public enum Compression {
         }
 
         @Override
+        OutputStream writer(OutputStream target, int level, long plainBytes) {
+            return target;
+        }
+
+        @Override
         void write(ByteBuf source, ByteBuf target, int level) {
             target.writeBytes(source);
         }
@@ -40,16 +45,16 @@ public enum Compression {
     GZIP {
         @Override
         InputStream reader(ByteBuf compressed, int maxBytes) throws IOException {
-            return new GZIPInputStream(new ByteBufInputStream(compressed), chunkBytes(compressed));
+            return new GZIPInputStream(new ByteBufInputStream(compressed), chunkBytes(compressed.readableBytes()));
         }
 
         @Override
-        void write(ByteBuf source, ByteBuf target, int level) throws IOException {
-            Compression.copy(source, new GZIPOutputStream(new ByteBufOutputStream(target), chunkBytes(source)) {
+        OutputStream writer(OutputStream target, int level, long plainBytes) throws IOException {
+            return new GZIPOutputStream(target, chunkBytes(plainBytes)) {
                 {
                     def.setLevel(level);
                 }
-            });
+            };
         }
     },
     /** Snappy blocks in the framing of snappy-java; read also without framing, as librdkafka writes it. */
@@ -60,8 +65,8 @@ public enum Compression {
         }
 
         @Override
-        void write(ByteBuf source, ByteBuf target, int level) throws IOException {
-            Compression.copy(source, new SnappyOutputStream(new ByteBufOutputStream(target)));
+        OutputStream writer(OutputStream target, int level, long plainBytes) {
+            return new SnappyOutputStream(target);
         }
     },
     /** One LZ4 frame of independent blocks. */
@@ -72,18 +77,16 @@ public enum Compression {
         }
 
         @Override
-        void write(ByteBuf source, ByteBuf target, int level) throws IOException {
+        OutputStream writer(OutputStream target, int level, long plainBytes) throws IOException {
             // As in Kafka, the default level selects the fast compressor and every other level the thorough one.
             LZ4Factory lz4 = LZ4Factory.fastestInstance();
-            Compression.copy(
-                    source,
-                    new LZ4FrameOutputStream(
-                            new ByteBufOutputStream(target),
-                            LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB,
-                            UNKNOWN_SIZE,
-                            level == defaultLevel() ? lz4.fastCompressor() : lz4.highCompressor(level),
-                            XXHashFactory.fastestInstance().hash32(),
-                            LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE));
+            return new LZ4FrameOutputStream(
+                    target,
+                    LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB,
+                    UNKNOWN_SIZE,
+                    level == defaultLevel() ? lz4.fastCompressor() : lz4.highCompressor(level),
+                    XXHashFactory.fastestInstance().hash32(),
+                    LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE);
         }
     },
     /** RFC 8878. */
@@ -94,14 +97,16 @@ public enum Compression {
         }
 
         @Override
+        OutputStream writer(OutputStream target, int level, long plainBytes) {
+            return new ZstdFrameWriter(target, level, plainBytes);
+        }
+
+        @Override
         void write(ByteBuf source, ByteBuf target, int level) {
             // In one call: without the input's size, high levels allocate hundreds of megabytes for each batch.
             target.writeBytes(Zstd.compress(ByteBufUtil.getBytes(source), level));
         }
     };
-
-    /** The limit for code that holds all records of a batch in memory, in decompressed bytes. */
-    public static final int MAX_BUFFERED_BYTES = 64 << 20;
 
     private static final long UNKNOWN_SIZE = -1;
     private static final int CHUNK_BYTES = 8 * 1024;
@@ -209,17 +214,18 @@ public enum Compression {
     }
 
     /** A small batch needs no whole chunk. */
-    private static int chunkBytes(ByteBuf input) {
-        return Math.min(CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, input.readableBytes()));
+    private static int chunkBytes(long inputBytes) {
+        return (int) Math.min(CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, inputBytes));
     }
 
-    private static void copy(ByteBuf source, OutputStream writer) throws IOException {
-        try (writer) {
+    void write(ByteBuf source, ByteBuf target, int level) throws IOException {
+        try (OutputStream writer = writer(new ByteBufOutputStream(target), level, source.readableBytes())) {
             source.readBytes(writer, source.readableBytes());
         }
     }
 
     abstract InputStream reader(ByteBuf compressed, int maxBytes) throws IOException;
 
-    abstract void write(ByteBuf source, ByteBuf target, int level) throws IOException;
+    /** Returns a stream that takes exactly {@code plainBytes}, and finishes the data when it is closed. */
+    abstract OutputStream writer(OutputStream target, int level, long plainBytes) throws IOException;
 }

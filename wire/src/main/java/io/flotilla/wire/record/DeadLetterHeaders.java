@@ -38,21 +38,49 @@ public final class DeadLetterHeaders {
      * forced recovery keeps it and reuses offsets.
      */
     public static String checksum(Record record) {
-        CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, record.timestamp()));
-        update(crc, record.key());
-        update(crc, record.value());
+        Checksum checksum = new Checksum(record.timestamp());
+        checksum.add(record.key());
+        checksum.add(record.value());
         for (RecordHeader header : record.headers()) {
-            update(crc, Unpooled.wrappedBuffer(header.key().getBytes(StandardCharsets.UTF_8)));
-            update(crc, header.value());
+            checksum.add(Unpooled.wrappedBuffer(header.key().getBytes(StandardCharsets.UTF_8)));
+            checksum.add(header.value());
         }
-        return HexFormat.of().toHexDigits((int) crc.getValue());
+        return checksum.text();
     }
 
-    private static void update(CRC32C crc, @Nullable ByteBuf bytes) {
-        crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes == null ? -1 : bytes.readableBytes()));
-        if (bytes != null) {
-            crc.update(bytes.nioBuffer());
+    /** Computes the {@link #checksum} of a record that streams by. Not thread-safe. */
+    public static final class Checksum implements FieldSink {
+        private final CRC32C crc = new CRC32C();
+        private final byte[] number = new byte[Long.BYTES];
+
+        public Checksum(long timestamp) {
+            crc.update(ByteBuffer.wrap(number).putLong(0, timestamp));
+        }
+
+        @Override
+        public void begin(RecordProbe.Field field, int length) {
+            addLength(length);
+        }
+
+        @Override
+        public void accept(byte[] bytes, int offset, int length) {
+            crc.update(bytes, offset, length);
+        }
+
+        private void add(@Nullable ByteBuf bytes) {
+            addLength(bytes == null ? -1 : bytes.readableBytes());
+            if (bytes != null) {
+                crc.update(bytes.nioBuffer());
+            }
+        }
+
+        private void addLength(int length) {
+            crc.update(ByteBuffer.wrap(number, 0, Integer.BYTES).putInt(0, length));
+        }
+
+        /** The header's value. */
+        public String text() {
+            return HexFormat.of().toHexDigits((int) crc.getValue());
         }
     }
 }

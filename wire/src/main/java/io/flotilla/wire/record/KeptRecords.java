@@ -8,37 +8,40 @@ import java.util.BitSet;
  * compression stay, so it takes the same place in a log and says the same of its producer.
  */
 public final class KeptRecords {
+    /** The kept records may take this much more than twice the batch. Their producer may have compressed far better than we do. */
+    private static final long MAX_GROWTH_BYTES = 16 << 20;
+
     private KeptRecords() {}
 
     /**
      * Writes the batch with the records whose numbers are set, at least one.
      *
-     * @param body the batch's decompressed records, or null if they are not compressed
      * @param deleteHorizon when tombstones of the batch may go, in milliseconds since the epoch, or {@link
      *     RecordBatch#NO_TIMESTAMP}: what the batch says about that stays
      * @param out where to write, at the end
+     * @throws InvalidBatchException if the batch cannot be read or would grow too much; nothing is written then
      */
-    public static void write(RecordBatch batch, ByteBuf body, BitSet kept, long deleteHorizon, ByteBuf out) {
+    public static void write(RecordBatch batch, BitSet kept, long deleteHorizon, ByteBuf out) {
         boolean sets = deleteHorizon != RecordBatch.NO_TIMESTAMP;
         long base = sets ? deleteHorizon : batch.baseTimestamp();
-        int start = out.writerIndex();
-        out.writeBytes(batch.buffer(), batch.position(), RecordBatch.HEADER_BYTES);
-        long newest = RecordBatch.NO_TIMESTAMP;
-        ByteBuf records = out.alloc().buffer(body == null ? batch.recordsSizeInBytes() : body.readableBytes());
-        try {
-            RecordCursor cursor = body == null ? new RecordCursor().wrap(batch) : new RecordCursor().wrap(batch, body);
-            while (cursor.next() == RecordCursor.Step.RECORD) {
-                if (kept.get(cursor.index())) {
-                    newest = Math.max(newest, cursor.timestamp());
-                    cursor.writeTo(records, batch.baseTimestamp() - base, cursor.offsetDelta());
+        long[] newest = {RecordBatch.NO_TIMESTAMP};
+        RewrittenRecords records = new RewrittenRecords(batch.recordsSizeInBytes(), plain -> {
+            try (RecordReader reader = new RecordReader(batch)) {
+                while (reader.next()) {
+                    if (kept.get(reader.index())) {
+                        newest[0] = Math.max(newest[0], reader.timestamp());
+                        reader.writeTo(plain, batch.baseTimestamp() - base, reader.offsetDelta());
+                    }
                 }
             }
-            if (cursor.problem() != null) {
-                throw new InvalidBatchException(BatchFault.MALFORMED_RECORDS, cursor.problem());
-            }
-            batch.compression().compress(records, out);
-        } finally {
-            records.release();
+        });
+        int start = out.writerIndex();
+        out.writeBytes(batch.buffer(), batch.position(), RecordBatch.HEADER_BYTES);
+        Compression codec = batch.compression();
+        long maxBytes = 2L * batch.sizeInBytes() + MAX_GROWTH_BYTES;
+        if (records.compressTo(out, codec, codec.defaultLevel(), maxBytes) > maxBytes) {
+            out.writerIndex(start);
+            throw new InvalidBatchException(BatchFault.TOO_LARGE, "the kept records take over " + maxBytes + " bytes");
         }
         out.setInt(start + RecordBatch.BATCH_LENGTH, out.writerIndex() - start - RecordBatch.SIZE_PREFIX_BYTES);
         out.setInt(start + RecordBatch.RECORD_COUNT, kept.cardinality());
@@ -47,7 +50,7 @@ public final class KeptRecords {
             out.setShort(start + RecordBatch.ATTRIBUTES, batch.attributes() | RecordBatch.DELETE_HORIZON_BIT);
         }
         if (batch.timestampType() == TimestampType.CREATE_TIME) {
-            out.setLong(start + RecordBatch.MAX_TIMESTAMP, newest);
+            out.setLong(start + RecordBatch.MAX_TIMESTAMP, newest[0]);
         }
         new RecordBatch().wrap(out, start).writeCrc();
     }

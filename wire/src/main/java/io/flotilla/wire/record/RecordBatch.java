@@ -73,6 +73,8 @@ public final class RecordBatch {
     static final int CONTROL_BIT = 0x20;
     static final int DELETE_HORIZON_BIT = 0x40;
 
+    private static final int CRC_STEP_BYTES = 1 << 20;
+
     private final CRC32C crc = new CRC32C();
     private ByteBuf buffer;
     private int position;
@@ -320,7 +322,10 @@ public final class RecordBatch {
         if (buffer.hasArray()) {
             crc.update(buffer.array(), buffer.arrayOffset() + from, length);
         } else if (buffer.nioBufferCount() == 1) {
-            crc.update(buffer.nioBuffer(from, length));
+            // In steps, because a buffer whose bytes are still in a file copies them.
+            for (int done = 0; done < length; done += Math.min(CRC_STEP_BYTES, length - done)) {
+                crc.update(buffer.nioBuffer(from + done, Math.min(CRC_STEP_BYTES, length - done)));
+            }
         } else {
             for (ByteBuffer part : buffer.nioBuffers(from, length)) {
                 crc.update(part);

@@ -65,12 +65,8 @@ public final class RecordCursor {
 
     private int index;
     private int position;
-    private byte attributes;
-    private long timestampDelta;
     private int offsetDelta;
     private long timestamp;
-    /** Of what follows the offset: key, value, headers. */
-    private int contentPosition;
 
     private int keyPosition;
     private int keyLength;
@@ -158,11 +154,10 @@ public final class RecordCursor {
         if (at() == recordEnd) {
             return false;
         }
-        attributes = nextByte(); // unused by any client so far
-        timestampDelta = readVarlong(recordEnd);
+        nextByte(); // the attributes, unused by any client so far
+        long timestampDelta = readVarlong(recordEnd);
         timestamp = logAppendTime ? baseTimestamp : baseTimestamp + timestampDelta;
         offsetDelta = readVarint(recordEnd);
-        contentPosition = at();
         keyLength = readLength(recordEnd);
         keyPosition = at();
         pass(Field.KEY, keyLength, recordEnd);
@@ -267,17 +262,6 @@ public final class RecordCursor {
     /** The record as a value whose key, value and headers are views: good for as long as the bytes are. */
     public Record record() {
         return new Record(offset(), timestamp, key(), value(), headers());
-    }
-
-    /** Writes the record with an offset delta, for a batch whose base timestamp is less than this one's by so many milliseconds. */
-    void writeTo(ByteBuf out, long timestampShift, int newOffsetDelta) {
-        long delta = timestampDelta + timestampShift;
-        int size = 1 + Varints.sizeOfLong(delta) + Varints.sizeOfInt(newOffsetDelta) + at() - contentPosition;
-        Varints.writeInt(out, size);
-        out.writeByte(attributes);
-        Varints.writeLong(out, delta);
-        Varints.writeInt(out, newOffsetDelta);
-        out.writeBytes(body, contentPosition, at() - contentPosition);
     }
 
     /** What was wrong at {@link Step#MALFORMED}, otherwise null. */

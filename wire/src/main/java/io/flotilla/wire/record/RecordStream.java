@@ -5,7 +5,7 @@ import java.io.InputStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The records of a compressed batch, decompressed front to back through a fixed window. Positions count decompressed bytes and never
+ * The records of a batch, decompressed front to back through a fixed window. Positions count decompressed bytes and never
  * go back. All methods throw {@link InvalidBatchException} if the data does not decompress or exceeds the limit. Not thread-safe.
  */
 @NullMarked
@@ -36,12 +36,18 @@ final class RecordStream implements AutoCloseable {
 
     /** Copies at least one byte from a position to the start of an array, and returns how many. */
     int read(int position, byte[] target, int maxLength) {
+        int start = moveTo(position);
+        int length = (int) Math.min(maxLength, windowEnd - position);
+        System.arraycopy(window, position - start, target, 0, length);
+        return length;
+    }
+
+    /** Moves the window over a position, and returns the position of the window's first byte. */
+    int moveTo(int position) {
         if (!reach(position)) {
             throw truncated();
         }
-        int length = (int) Math.min(maxLength, windowEnd - position);
-        System.arraycopy(window, (int) (position - windowStart), target, 0, length);
-        return length;
+        return (int) windowStart;
     }
 
     /** Whether no byte follows a position, which the data must reach. */

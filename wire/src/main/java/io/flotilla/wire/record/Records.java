@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Reads the records of batches that are known to be good, compressed or not. */
+/**
+ * Reads the records of batches that are known to be good, compressed or not. It holds a whole batch and each record's headers in memory,
+ * so a broker reads what clients wrote with a {@link RecordReader} instead.
+ */
 public final class Records {
     private Records() {}
 

@@ -1,6 +1,7 @@
 package io.flotilla.wire.record;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -18,13 +19,16 @@ final class SnappyBlocks extends InputStream {
     private static final long MAGIC = 0x82534e4150505900L;
     private static final int MAGIC_START = (int) (MAGIC >>> 32);
     private static final int HEADER_BYTES = 16;
+    private static final int MAX_SIZE_FIELD_BYTES = 5;
     /** A raw block cannot grow more than this: two bytes or more say at most "copy 64 bytes". */
     private static final int MAX_RATIO = 64;
 
+    /** A raw block may hold a whole batch. One above this size goes into direct memory, whose exhaustion does not end the process. */
+    private static final int MAX_HEAP_BYTES = 2 << 20;
+
     private final ByteBuf source;
     private final int maxBytes;
-    private byte[] block = new byte[0];
-    private int at;
+    private ByteBuf block = Unpooled.EMPTY_BUFFER;
 
     /** Reads a slice that begins with the data, so that its reader index is 0 there. */
     SnappyBlocks(ByteBuf source, int maxBytes) {
@@ -41,15 +45,14 @@ final class SnappyBlocks extends InputStream {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
         Objects.checkFromIndexSize(offset, length, target.length);
-        while (at == block.length) {
+        while (!block.isReadable()) {
             if (!source.isReadable()) {
                 return -1;
             }
             nextBlock();
         }
-        int count = Math.min(length, block.length - at);
-        System.arraycopy(block, at, target, offset, count);
-        at += count;
+        int count = Math.min(length, block.readableBytes());
+        block.readBytes(target, offset, count);
         return count;
     }
 
@@ -84,18 +87,53 @@ final class SnappyBlocks extends InputStream {
     }
 
     private void uncompress(int length) throws IOException {
-        byte[] raw = new byte[length];
-        source.readBytes(raw);
-        int size = Snappy.uncompressedLength(raw, 0, length);
-        if (size < 0 || size > (long) length * MAX_RATIO) {
+        close();
+        long size = claimedSize(length);
+        if (size > (long) length * MAX_RATIO) {
             throw new IOException("block of %d bytes claims to hold %d".formatted(length, size));
         }
         if (size > maxBytes) {
             throw new InvalidBatchException(
                     BatchFault.DECOMPRESSED_TOO_LARGE, "block of %d bytes, more than %d".formatted(size, maxBytes));
         }
-        block = new byte[size];
-        at = 0;
-        Snappy.uncompress(raw, 0, length, block, 0);
+        if (Math.max(length, size) > MAX_HEAP_BYTES) {
+            uncompressDirect(length, (int) size);
+            return;
+        }
+        byte[] raw = new byte[length];
+        source.readBytes(raw);
+        byte[] plain = new byte[(int) size];
+        Snappy.uncompress(raw, 0, length, plain, 0);
+        block = Unpooled.wrappedBuffer(plain);
+    }
+
+    /** A raw block starts with its size, seven bits to a byte. */
+    private long claimedSize(int length) throws IOException {
+        long size = 0;
+        for (int i = 0; i < Math.min(length, MAX_SIZE_FIELD_BYTES); i++) {
+            byte next = source.getByte(source.readerIndex() + i);
+            size |= (next & 0x7fL) << (7 * i);
+            if (next >= 0) {
+                return size;
+            }
+        }
+        throw new IOException("block size cut off");
+    }
+
+    private void uncompressDirect(int length, int size) throws IOException {
+        ByteBuf raw = Unpooled.directBuffer(length);
+        try {
+            source.readBytes(raw, length);
+            block = Unpooled.directBuffer(size);
+            block.writerIndex(Snappy.uncompress(raw.nioBuffer(), block.nioBuffer(0, size)));
+        } finally {
+            raw.release();
+        }
+    }
+
+    @Override
+    public void close() {
+        block.release();
+        block = Unpooled.EMPTY_BUFFER;
     }
 }

@@ -8,7 +8,8 @@
  *   <li>{@link io.flotilla.wire.record.RecordBatch}: reusable view of one batch's header, with its CRC.
  *   <li>{@link io.flotilla.wire.record.BatchCursor} and {@link io.flotilla.wire.record.RecordCursor}: walk the batches
  *       of a buffer, and the records of an uncompressed batch.
- *   <li>{@link io.flotilla.wire.record.Records}: the convenient way to read records, compressed or not.
+ *   <li>{@link io.flotilla.wire.record.RecordReader}: streams the records of any stored batch in bounded memory.
+ *   <li>{@link io.flotilla.wire.record.Records}: the convenient way to read batches that are known to be small.
  *   <li>{@link io.flotilla.wire.record.RecordBatchBuilder} and {@link io.flotilla.wire.record.RaftEntryBatch}: write.
  *   <li>{@link io.flotilla.wire.record.KeptRecords} and {@link io.flotilla.wire.record.EmptyBatch}: what compaction leaves of
  *       a batch.

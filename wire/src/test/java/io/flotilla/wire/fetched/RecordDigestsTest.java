@@ -21,7 +21,7 @@ class RecordDigestsTest {
     /** The leak detector would record a stack trace for each of many appends. */
     private static final UnpooledByteBufAllocator UNTRACKED = new UnpooledByteBufAllocator(false, true);
 
-    private final RecordDigests digests = new RecordDigests(new byte[] {1}, "t-0", 1 << 20);
+    private final RecordDigests digests = new RecordDigests(new byte[] {1}, "t-0");
 
     private static ByteBuf batch(Consumer<RecordBatchBuilder> content) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(UNTRACKED)) {
@@ -77,8 +77,8 @@ class RecordDigestsTest {
         List<Digest> both = digests.of(twice, 0, 2).digests();
         assertThat(both.get(0).key()).isEqualTo(both.get(1).key());
         assertThat(both.get(0).value()).isNotEqualTo(both.get(1).value());
-        for (RecordDigests other : List.of(
-                new RecordDigests(new byte[] {2}, "t-0", 1 << 20), new RecordDigests(new byte[] {1}, "t-1", 1 << 20))) {
+        for (RecordDigests other :
+                List.of(new RecordDigests(new byte[] {2}, "t-0"), new RecordDigests(new byte[] {1}, "t-1"))) {
             assertThat(other.of(twice, 0, 1).digests().get(0).key())
                     .isNotEqualTo(both.get(0).key());
         }

@@ -46,11 +46,8 @@ class CompactedBatchTest {
             kept.set(record);
         }
         RecordBatch view = new RecordBatch().wrap(batch, 0);
-        ByteBuf body = view.compression() == Compression.NONE
-                ? null
-                : view.compression().decompress(batch, view.recordsPosition(), view.recordsSizeInBytes(), 1 << 20);
         ByteBuf out = Unpooled.buffer().writeZero(3);
-        KeptRecords.write(view, body, kept, horizon, out);
+        KeptRecords.write(view, kept, horizon, out);
         assertThat(out.readableBytes() - 3)
                 .isEqualTo(new RecordBatch().wrap(out, 3).sizeInBytes());
         return new RecordBatch().wrap(out, 3);

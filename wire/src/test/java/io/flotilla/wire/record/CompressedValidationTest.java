@@ -156,7 +156,8 @@ class CompressedValidationTest {
                 new RecordBatch().wrap(batch, 0),
                 codec,
                 codec.defaultLevel(),
-                1 << 20);
+                1 << 20,
+                Integer.MAX_VALUE);
         assertThat(Records.list(new RecordBatch().wrap(stored, 0), 1 << 20))
                 .extracting(read -> read.offset())
                 .containsExactly(0L, 1L);

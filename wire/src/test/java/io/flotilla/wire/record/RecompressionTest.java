@@ -42,7 +42,7 @@ class RecompressionTest {
     void changesTheCompressionAndNothingElse(Compression from) {
         RecordBatch before = new RecordBatch().wrap(batch(from), 0);
         for (Compression to : Compression.values()) {
-            ByteBuf bytes = Recompression.recompress(ALLOCATOR, before, to, to.defaultLevel(), 1 << 20);
+            ByteBuf bytes = Recompression.recompress(ALLOCATOR, before, to, to.defaultLevel(), 1 << 20, 1 << 20);
             RecordBatch after = new RecordBatch().wrap(bytes, 0);
             assertThat(after.isCrcValid()).isTrue();
             assertThat(after.sizeInBytes()).isEqualTo(bytes.readableBytes());
@@ -57,8 +57,10 @@ class RecompressionTest {
     @CsvSource({"GZIP, 1, 9", "LZ4, 9, 17", "ZSTD, -100, 22"})
     void theLevelDecidesTheSize(Compression codec, int fast, int thorough) {
         RecordBatch plain = new RecordBatch().wrap(RecordFixtures.producerBatch(Compression.NONE, 2000), 0);
-        ByteBuf large = RecordFixtures.unowned(Recompression.recompress(ALLOCATOR, plain, codec, fast, 1 << 20));
-        ByteBuf small = RecordFixtures.unowned(Recompression.recompress(ALLOCATOR, plain, codec, thorough, 1 << 20));
+        ByteBuf large =
+                RecordFixtures.unowned(Recompression.recompress(ALLOCATOR, plain, codec, fast, 1 << 20, 1 << 20));
+        ByteBuf small =
+                RecordFixtures.unowned(Recompression.recompress(ALLOCATOR, plain, codec, thorough, 1 << 20, 1 << 20));
 
         assertThat(small.readableBytes()).isLessThan(large.readableBytes());
         assertThat(RecordFixtures.kafkaView(large)).hasSize(2000);
@@ -68,7 +70,7 @@ class RecompressionTest {
     @Test
     void refusesWhatUnfoldsTooFar() {
         RecordBatch batch = new RecordBatch().wrap(batch(Compression.ZSTD), 0);
-        assertThatThrownBy(() -> Recompression.recompress(ALLOCATOR, batch, Compression.LZ4, 9, 100))
+        assertThatThrownBy(() -> Recompression.recompress(ALLOCATOR, batch, Compression.LZ4, 9, 100, 1 << 20))
                 .isInstanceOfSatisfying(InvalidBatchException.class, e -> assertThat(e.fault())
                         .isEqualTo(BatchFault.DECOMPRESSED_TOO_LARGE));
     }
@@ -77,7 +79,8 @@ class RecompressionTest {
     void runningOutOfMemoryLosesNone() {
         RecordBatch batch = new RecordBatch().wrap(batch(Compression.ZSTD), 0);
         long before = ALLOCATOR.metric().usedHeapMemory();
-        assertThatThrownBy(() -> Recompression.recompress(new ScarceAllocator(0), batch, Compression.LZ4, 9, 1 << 20))
+        assertThatThrownBy(() ->
+                        Recompression.recompress(new ScarceAllocator(0), batch, Compression.LZ4, 9, 1 << 20, 1 << 20))
                 .isInstanceOf(OutOfMemoryError.class);
         assertThat(ALLOCATOR.metric().usedHeapMemory()).isEqualTo(before);
     }

@@ -21,7 +21,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.RestoreSchemasRequest;
 import io.flotilla.wire.message.RestoreSchemasResponse;
 import io.flotilla.wire.message.SavedCluster;
-import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.RecordReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,8 @@ import java.util.stream.Stream;
 
 /** RestoreSchemas (32075): hands another cluster's saved schemas to the registry. */
 public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchemasRequest, RestoreSchemasResponse> {
-    private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
+    /** Twice the largest batch that the registry writes. */
+    private static final int MAX_RECORD_BYTES = 16 << 20;
 
     private final RemoteCalls store;
     private final MetadataCache metadata;
@@ -84,7 +85,11 @@ public final class RestoreSchemasHandler implements RestoreHandler<RestoreSchema
                     points.find(origin, Superseded.requested(request.supersededMs(), request.beforeRecovery()));
             return points.read(point, batch -> {
                 if (!batch.isControl()) {
-                    Records.forEach(batch, MAX_DECOMPRESSED_BYTES, merge::add);
+                    try (RecordReader reader = new RecordReader(batch)) {
+                        while (reader.next()) {
+                            merge.add(reader.readRecord(MAX_RECORD_BYTES));
+                        }
+                    }
                 }
             });
         } catch (CorruptObjectException e) {

@@ -42,7 +42,6 @@ public final class MirrorDigests {
     private static final long BURST_MS = 1_000;
     private static final long IDLE_MS = 60_000;
     private static final int SECRET_BYTES = 32;
-    private static final int MAX_DECOMPRESSED_BYTES = 64 << 20;
 
     private final BrokerConfig config;
     private final Environment environment;
@@ -148,9 +147,7 @@ public final class MirrorDigests {
     private static DigestMirrorResponse digest(
             Worker worker, DigestMirrorRequest request, MirrorTopic mirror, FetchResponse response, long limit) {
         RecordDigests digests = new RecordDigests(
-                worker.secret(),
-                mirror.topicId() + "/" + mirror.generation() + "/" + request.partition(),
-                MAX_DECOMPRESSED_BYTES);
+                worker.secret(), mirror.topicId() + "/" + mirror.generation() + "/" + request.partition());
         RecordDigests.Page page = new RecordDigests.Page(List.of(), request.offset());
         for (FetchResponse.Partition fetched : partitions(response)) {
             ErrorCode error = ErrorCode.of(fetched.errorCode());

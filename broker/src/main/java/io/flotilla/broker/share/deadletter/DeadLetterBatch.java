@@ -2,14 +2,14 @@ package io.flotilla.broker.share.deadletter;
 
 import io.flotilla.broker.model.Identifiers;
 import io.flotilla.wire.record.BatchCursor;
-import io.flotilla.wire.record.BatchFault;
 import io.flotilla.wire.record.DeadLetterHeaders;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.flotilla.wire.record.Record;
 import io.flotilla.wire.record.RecordBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
+import io.flotilla.wire.record.RecordCopy;
 import io.flotilla.wire.record.RecordHeader;
-import io.flotilla.wire.record.Records;
+import io.flotilla.wire.record.RecordReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -38,6 +38,13 @@ final class DeadLetterBatch implements AutoCloseable {
 
     /** The share partition that gave up on the records. */
     record Origin(String groupId, String topic, UUID topicId, int partition) {}
+
+    /**
+     * What is known of a letter's record.
+     *
+     * @param copy has the fields that {@code detail} includes
+     */
+    private record Original(String checksum, @Nullable Record copy, Detail detail) {}
 
     /** How much a letter says about its record. Each includes those before it. */
     private enum Detail {
@@ -75,17 +82,22 @@ final class DeadLetterBatch implements AutoCloseable {
         }
     }
 
-    /** Adds the letters up to the end of the source's batches, with the checksums of their records, and copies if asked. */
-    void addFrom(ByteBuf source, boolean copy, int maxDecompressedBytes) {
+    /**
+     * Adds the letters up to the end of the source's batches, with the checksums of their records, and copies if asked.
+     *
+     * @param maxCopyBytes the heap that one copy may take; the letter of a larger record omits its headers, or also its key and value
+     */
+    void addFrom(ByteBuf source, boolean copy, long maxCopyBytes) {
         BatchCursor cursor = new BatchCursor().wrap(source);
         while (cursor.next() == BatchCursor.Step.BATCH) {
             RecordBatch batch = cursor.batch();
             if (batch.recordCount() > 0 && isNextBelow(batch.nextOffset())) {
-                try {
-                    Records.forEach(batch, maxDecompressedBytes, record -> addThrough(record, copy));
+                try (RecordReader record = new RecordReader(batch)) {
+                    while (isNextBelow(batch.nextOffset()) && record.next()) {
+                        addThrough(record, copy, maxCopyBytes);
+                    }
                 } catch (InvalidBatchException e) {
-                    // The letters of a batch that is too large to buffer only say where their records are.
-                    if (copy && e.fault() != BatchFault.DECOMPRESSED_TOO_LARGE) {
+                    if (copy) {
                         throw e;
                     }
                 }
@@ -94,19 +106,33 @@ final class DeadLetterBatch implements AutoCloseable {
         }
     }
 
-    private void addThrough(Record record, boolean copy) {
+    private void addThrough(RecordReader record, boolean copy, long maxCopyBytes) {
         addBelow(record.offset());
         if (isNextBelow(record.offset() + 1)) {
-            add(record, copy ? Detail.HEADERS : Detail.IDENTITY);
+            Original original = read(record, copy, maxCopyBytes);
+            add(original, original.detail());
         }
+    }
+
+    private static Original read(RecordReader record, boolean copy, long maxCopyBytes) {
+        DeadLetterHeaders.Checksum checksum = new DeadLetterHeaders.Checksum(record.timestamp());
+        RecordCopy fields = new RecordCopy(maxCopyBytes);
+        record.readFields(copy ? checksum.and(fields) : checksum);
+        if (!fields.hasKeyAndValue()) {
+            return new Original(checksum.text(), null, Detail.IDENTITY);
+        }
+        return new Original(
+                checksum.text(),
+                fields.toRecord(record.offset(), record.timestamp()),
+                fields.isWhole() ? Detail.HEADERS : Detail.KEY_AND_VALUE);
     }
 
     private boolean isNextBelow(long offset) {
         return !full && count() < letters.size() && letters.get(count()).offset() < offset;
     }
 
-    private void add(@Nullable Record original, Detail detail) {
-        Record copy = detail.includes(Detail.KEY_AND_VALUE) ? original : null;
+    private void add(@Nullable Original original, Detail detail) {
+        Record copy = original != null && detail.includes(Detail.KEY_AND_VALUE) ? original.copy() : null;
         ByteBuf key = copy == null ? null : copy.key();
         ByteBuf value = copy == null ? null : copy.value();
         List<RecordHeader> headers = headers(original, detail);
@@ -147,19 +173,20 @@ final class DeadLetterBatch implements AutoCloseable {
         return bytes == null ? 0 : bytes.readableBytes();
     }
 
-    private List<RecordHeader> headers(@Nullable Record original, Detail detail) {
+    private List<RecordHeader> headers(@Nullable Original original, Detail detail) {
         List<RecordHeader> headers = new ArrayList<>(kafkaHeaders(letters.get(count())));
         if (detail.includes(Detail.IDENTITY)) {
             headers.add(RecordHeader.of(DeadLetterHeaders.TOPIC_ID, Identifiers.text(origin.topicId())));
         }
         if (original != null && detail.includes(Detail.IDENTITY)) {
-            headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, DeadLetterHeaders.checksum(original)));
+            headers.add(RecordHeader.of(DeadLetterHeaders.CHECKSUM, original.checksum()));
         }
-        if (original != null && detail.includes(Detail.HEADERS)) {
+        Record copy = original == null ? null : original.copy();
+        if (copy != null && detail.includes(Detail.HEADERS)) {
             headers.add(RecordHeader.of(
                     DeadLetterHeaders.HEADER_COUNT,
-                    Integer.toString(original.headers().size())));
-            for (RecordHeader header : original.headers()) {
+                    Integer.toString(copy.headers().size())));
+            for (RecordHeader header : copy.headers()) {
                 headers.add(new RecordHeader(DeadLetterHeaders.COPY_PREFIX + header.key(), header.value()));
             }
         }

@@ -17,18 +17,26 @@ import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
+import io.flotilla.wire.record.BatchCursor;
+import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.InvalidBatchException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Produces dead letters as the broker, to the topics that {@link DeadLetterTopics} allows. Thread-safe. */
 public final class DeadLetterProducer implements DeadLetterWriter {
     private static final int READ_BYTES = 1 << 20;
     private static final int TIMEOUT_MS = 5_000;
+
+    /** One letter's copy may take one of so many parts of the heap, and so may all unanswered letters before further ones wait. */
+    private static final int HEAP_PARTS = 32;
+
     private static final String ENABLE = TopicProperties.DEAD_LETTERS.name();
 
     private final BrokerConfig config;
@@ -37,6 +45,8 @@ public final class DeadLetterProducer implements DeadLetterWriter {
     private final TopicCreator creator;
     private final Channel channel;
     private final Clock clock;
+    private final long maxHeapBytes;
+    private final AtomicLong unansweredBytes = new AtomicLong();
 
     /** Sends a Produce to any broker, this one included. */
     public interface Channel {
@@ -49,13 +59,15 @@ public final class DeadLetterProducer implements DeadLetterWriter {
             LeaderTable leaders,
             TopicCreator creator,
             Channel channel,
-            Clock clock) {
+            Clock clock,
+            long heapBytes) {
         this.config = config;
         this.metadata = metadata;
         this.leaders = leaders;
         this.creator = creator;
         this.channel = channel;
         this.clock = clock;
+        this.maxHeapBytes = heapBytes / HEAP_PARTS;
     }
 
     @Override
@@ -81,7 +93,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
             return failure("the source topic was deleted");
         }
         int maxBytes = Math.min(
-                TopicProperties.MAX_MESSAGE_BYTES.value(target.configs(), layers),
+                (int) Math.min(TopicProperties.MAX_MESSAGE_BYTES.value(target.configs(), layers), maxHeapBytes),
                 TopicProperties.SEGMENT_BYTES.value(target.configs(), layers));
         boolean compacted =
                 TopicProperties.CLEANUP_POLICY.value(target.configs(), layers).contains("compact");
@@ -92,19 +104,36 @@ public final class DeadLetterProducer implements DeadLetterWriter {
         long start = source.logStartOffset();
         CompletableFuture<ByteBuf> originals =
                 first < start ? CompletableFuture.completedFuture(Unpooled.EMPTY_BUFFER) : read(source, first, copy);
-        return originals.thenCompose(records -> {
+        Function<ByteBuf, CompletionStage<Integer>> send = records -> {
             try (DeadLetterBatch batch = new DeadLetterBatch(origin, letters, maxBytes, compacted, clock.millis())) {
+                if (unansweredBytes.get() > maxHeapBytes) {
+                    return failure("earlier dead letters still wait for their topics");
+                }
                 batch.addBelow(start);
-                batch.addFrom(records, copy, source.config().decompression().bufferBytes());
+                batch.addFrom(records, copy, maxHeapBytes);
                 // The read is empty if compaction has removed the record and all after it.
                 batch.addBelow(first + 1);
-                return produce(partition, batch.build(), batch.count());
+                return produceCounted(partition, batch.build(), batch.count());
             } catch (InvalidBatchException e) {
                 throw new LetterRefusedException("its record cannot be read: " + e.getMessage());
             } finally {
                 records.release();
             }
-        });
+        };
+        return originals.thenCompose(records -> isCostly(records)
+                ? CompletableFuture.completedFuture(records).thenComposeAsync(send, source::runOnWorker)
+                : send.apply(records));
+    }
+
+    /** Whether reading the records could hold an event loop for long. */
+    private static boolean isCostly(ByteBuf records) {
+        BatchCursor cursor = new BatchCursor().wrap(records);
+        while (cursor.next() == BatchCursor.Step.BATCH) {
+            if (cursor.batch().compressionId() != Compression.NONE.id()) {
+                return true;
+            }
+        }
+        return records.readableBytes() > READ_BYTES;
     }
 
     /** A letter waits for its copy, but goes without its checksum. */
@@ -137,6 +166,13 @@ public final class DeadLetterProducer implements DeadLetterWriter {
                         results.get(topic) == ErrorCode.NONE
                                 ? "the topic is being created"
                                 : "the topic cannot be created: " + results.get(topic)));
+    }
+
+    private CompletionStage<Integer> produceCounted(PartitionId partition, ByteBuf batch, int count) {
+        int bytes = batch.readableBytes();
+        CompletionStage<Integer> produced = produce(partition, batch, count);
+        unansweredBytes.addAndGet(bytes);
+        return produced.whenComplete((written, failure) -> unansweredBytes.addAndGet(-bytes));
     }
 
     private CompletionStage<Integer> produce(PartitionId partition, ByteBuf batch, int count) {

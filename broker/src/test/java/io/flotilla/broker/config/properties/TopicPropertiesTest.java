@@ -183,10 +183,10 @@ class TopicPropertiesTest {
         int usual = 64 * 1_048_588;
         String limit = "max.decompressed.message.bytes";
 
-        assertThat(config(Map.of()).decompression()).isEqualTo(new Decompression(Integer.MAX_VALUE, usual, usual));
-        assertThat(config(Map.of(limit, "1000")).decompression()).isEqualTo(new Decompression(1000, usual, usual));
+        assertThat(config(Map.of()).decompression()).isEqualTo(new Decompression(Integer.MAX_VALUE, usual));
+        assertThat(config(Map.of(limit, "1000")).decompression()).isEqualTo(new Decompression(1000, usual));
         assertThat(config(Map.of(limit, "200000000")).decompression())
-                .isEqualTo(new Decompression(200_000_000, 200_000_005, usual));
+                .isEqualTo(new Decompression(200_000_000, 200_000_005));
         assertThat(config(Map.of(limit, "200000000", "cleanup.policy", "compact"))
                         .decompression()
                         .batchBytes())

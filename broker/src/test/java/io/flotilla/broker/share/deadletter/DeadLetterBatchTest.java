@@ -13,6 +13,7 @@ import io.flotilla.wire.record.Records;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -62,10 +63,26 @@ final class DeadLetterBatchTest {
     }
 
     @Test
-    void theLettersOfABatchThatIsTooLargeToBufferHaveNoValues() {
-        assertThat(build(Batches.compressed(Compression.GZIP, "a", "x".repeat(2 << 20)), 10, 11))
+    void onlyTheLetterOfARecordThatIsTooLargeToCopyHasNoValue() {
+        assertThat(build(Batches.compressed(Compression.GZIP, "x".repeat(2 << 20), "a"), 10, 11))
                 .extracting(Record::valueText)
-                .containsExactly(null, null);
+                .containsExactly(null, "a");
+    }
+
+    @Test
+    void aCopyOmitsMillionsOfHeaders() {
+        try (RecordBatchBuilder source = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
+            source.compression(Compression.GZIP)
+                    .append(
+                            7,
+                            null,
+                            Unpooled.wrappedBuffer(new byte[] {'a'}),
+                            Collections.nCopies(8_000_000, RecordHeader.of("h", "")));
+            Record letter = build(source.build(), 10).get(0);
+
+            assertThat(letter.valueText()).isEqualTo("a");
+            assertThat(letter.headers()).extracting(RecordHeader::key).endsWith(DeadLetterHeaders.CHECKSUM);
+        }
     }
 
     @Test

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A side that the command reads itself, as a consumer. */
 final class FetchedSide implements Side {
-    private static final int MAX_DECOMPRESSED_BYTES = 256 << 20;
 
     private final KafkaClient client;
     private final TopicPartition partition;
@@ -38,7 +37,7 @@ final class FetchedSide implements Side {
         this.client = client;
         this.partition = partition;
         this.doing = "reading the " + name;
-        this.digests = new RecordDigests(secret, partition.toString(), MAX_DECOMPRESSED_BYTES, shift);
+        this.digests = new RecordDigests(secret, partition.toString(), shift);
     }
 
     @Override
