@@ -83,6 +83,7 @@ public final class ClusterController implements StateMachine {
     private final RandomGenerator random;
     private final Supplier<List<LogId>> logs;
     private final boolean disksIgnoreCase;
+    private final int loops;
 
     /** Always the loader's, which replaces it with another object now and then. */
     private MetadataState state;
@@ -100,6 +101,7 @@ public final class ClusterController implements StateMachine {
      * @param random where identifiers come from
      * @param logs those on this broker's disks, by which metadata begins anew that was lost
      * @param disksIgnoreCase whether this broker's disks ignore case; the controller assumes that the others' are alike
+     * @param loops this broker's event loops; the controller assumes that the others have as many
      * @param committed the loader of this broker's image
      */
     public ClusterController(
@@ -111,6 +113,7 @@ public final class ClusterController implements StateMachine {
             RandomGenerator random,
             Supplier<List<LogId>> logs,
             boolean disksIgnoreCase,
+            int loops,
             MetadataLoader committed,
             MetadataBudget budget) {
         this.metadata = new LeaderMetadata(committed);
@@ -124,6 +127,7 @@ public final class ClusterController implements StateMachine {
         this.random = random;
         this.logs = logs;
         this.disksIgnoreCase = disksIgnoreCase;
+        this.loops = loops;
     }
 
     @Override
@@ -386,7 +390,7 @@ public final class ClusterController implements StateMachine {
     }
 
     private TopicCreation topicCreation(Growth growth) {
-        return new TopicCreation(state, config, defaults(), layers(), liveness, random, disksIgnoreCase, growth);
+        return new TopicCreation(state, config, defaults(), layers(), liveness, random, disksIgnoreCase, loops, growth);
     }
 
     private Growth growth(Permissions sender) {

@@ -46,18 +46,22 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** Creates topics. Made for one request. */
 final class TopicCreation {
     private static final int DEFAULT = -1;
 
+    /** Counting more would hold up the controller, and random ids spread so many partitions well enough. */
+    private static final int MAX_COUNTED_PARTITIONS = 5_000;
+
     private final MetadataState state;
     private final TopicDefaults defaults;
     private final ConfigLayers layers;
     private final RandomGenerator random;
     private final boolean disksIgnoreCase;
+    private final int loops;
     private final Growth growth;
     private final ReplicaCapacity capacity;
     private final PartitionPlanner planner;
@@ -73,6 +77,9 @@ final class TopicCreation {
 
     private boolean replacing;
 
+    /** Null until the first id is chosen. */
+    private LoopLoads loopLoads;
+
     TopicCreation(
             MetadataState state,
             BrokerConfig config,
@@ -81,8 +88,10 @@ final class TopicCreation {
             Liveness liveness,
             RandomGenerator random,
             boolean disksIgnoreCase,
+            int loops,
             Growth growth) {
         this.growth = growth;
+        this.loops = loops;
         this.state = state;
         this.defaults = defaults;
         this.layers = layers;
@@ -99,7 +108,7 @@ final class TopicCreation {
         List<CreateTopicsResponse.Topic> results = new ArrayList<>();
         for (CreateTopicsRequest.Topic topic : request.topics()) {
             if (!repeated.contains(topic.name())) {
-                results.add(createOrRefuse(topic, this::newId, request.validateOnly(), quota, policy));
+                results.add(createOrRefuse(topic, this::chooseId, request.validateOnly(), quota, policy));
             }
         }
         for (String name : repeated) {
@@ -147,7 +156,7 @@ final class TopicCreation {
             Message first, UUID id, CreateTopicsRequest.Topic topic, boolean validateOnly, TopicPolicy policy) {
         records.add(RecordType.encode(first));
         CreateTopicsResponse.Topic result =
-                createOrRefuse(topic, () -> id, validateOnly, MutationQuota.unlimited(), policy);
+                createOrRefuse(topic, replicas -> id, validateOnly, MutationQuota.unlimited(), policy);
         return validateOnly || result.errorCode() != ErrorCode.NONE.code()
                 ? Outcome.read(result)
                 : new Outcome<>(records, result);
@@ -155,7 +164,7 @@ final class TopicCreation {
 
     private CreateTopicsResponse.Topic createOrRefuse(
             CreateTopicsRequest.Topic topic,
-            Supplier<UUID> ids,
+            Function<List<List<Integer>>, UUID> ids,
             boolean validateOnly,
             MutationQuota quota,
             TopicPolicy policy) {
@@ -192,7 +201,7 @@ final class TopicCreation {
                 Refusal.unlessWithin(quota, replicas.size());
             }
             approval.accept();
-            UUID id = ids.get();
+            UUID id = ids.apply(replicas);
             add(topic.name(), id, replicas, configs);
             records.addAll(Pins.pin(state, id, 0, topic.assignments().size()));
             if (!validateOnly) {
@@ -312,6 +321,16 @@ final class TopicCreation {
                 replicas.stream().map(ClusterTopicRecord.Partition::new).toList())));
         configs.forEach((key, value) ->
                 records.add(RecordType.encode(new ClusterConfigRecord(ConfigResource.TOPIC, name, key, value))));
+    }
+
+    private UUID chooseId(List<List<Integer>> replicas) {
+        if (loops == 1 || state.partitionCount > MAX_COUNTED_PARTITIONS) {
+            return newId();
+        }
+        if (loopLoads == null) {
+            loopLoads = new LoopLoads(loops, state.topicsById.values());
+        }
+        return loopLoads.chooseId(replicas, this::newId);
     }
 
     UUID newId() {

@@ -81,7 +81,7 @@ public final class Replicas {
         this.metadataMembers = new MetadataMembers(nodeId, loop, scheduler.blocking());
         this.metadataOpening = new MetadataOpening(nodeId, directories, obstacles);
         this.open = slots.open();
-        WantedTopics wanted = new WantedTopics();
+        WantedTopics wanted = new WantedTopics(opener.shards().partitionLoops());
         this.openings = new ReplicaOpenings(
                 nodeId, loop, clock, directories, opener, listeners, slots, wanted, obstacles, metadataOpening);
         this.changes = new ReplicaChanges(nodeId, loop, directories, opener, slots, obstacles, openings);

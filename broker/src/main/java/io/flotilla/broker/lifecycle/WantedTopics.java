@@ -5,6 +5,7 @@ import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.replica.PartitionLoops;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -25,12 +26,21 @@ final class WantedTopics {
 
     private final Map<UUID, Wanted> topics = new ConcurrentHashMap<>();
 
+    /** Has the same topics. */
+    private final PartitionLoops loops;
+
+    WantedTopics(PartitionLoops loops) {
+        this.loops = loops;
+    }
+
     void remove(UUID topicId) {
+        loops.remove(topicId);
         topics.remove(topicId);
     }
 
     /** Takes over a topic as it is now; returns it as it was, or null. */
     Wanted put(Wanted now) {
+        loops.add(now.topic());
         return topics.put(now.topic().id(), now);
     }
 

@@ -12,6 +12,7 @@ import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.report.ElectionLog;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
 import io.flotilla.raft.host.GroupHost;
+import io.flotilla.raft.host.OpenElsewhere;
 import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerTransport;
 import io.flotilla.raft.quorum.NodeSet;
@@ -92,6 +93,7 @@ public final class Shard {
             Clock clock,
             ByteBufAllocator allocator,
             PeerTransport transport,
+            OpenElsewhere openElsewhere,
             LeaderSink leaders,
             MemoryPlan memory,
             ProducerLimit producerLimit,
@@ -110,8 +112,8 @@ public final class Shard {
         this.leaders = leaders;
         this.logThrottle = new LogThrottle(clock);
         this.upkeep = new ReplicaUpkeep(loop, clock, memory, producerLimit);
-        this.host =
-                new GroupHost(nodeId, new Outbox(transport, loop, allocator, lost), loop, allocator, clock::nanoTime);
+        this.host = new GroupHost(
+                nodeId, new Outbox(transport, loop, allocator, lost), openElsewhere, loop, allocator, clock::nanoTime);
     }
 
     BatchWorkers workers() {

@@ -24,6 +24,7 @@ import io.flotilla.log.rate.RateLimiter;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.GroupId;
 import io.flotilla.raft.host.NodeMonitor;
+import io.flotilla.raft.host.OpenElsewhere;
 import io.flotilla.raft.host.Outbox;
 import io.flotilla.raft.host.PeerFrame;
 import io.flotilla.raft.host.PeerTransport;
@@ -33,12 +34,14 @@ import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -65,6 +68,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final NodeMonitor monitor;
     private final PeriodicTask heartbeats;
     private final List<Shard> shards = new ArrayList<>();
+    private final PartitionLoops partitionLoops;
+    private final OpenElsewhere openElsewhere;
     private final Set<Integer> alive = ConcurrentHashMap.newKeySet();
     private final Set<Integer> everAlive = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Long> incarnations = new ConcurrentHashMap<>();
@@ -126,6 +131,8 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         ProducerLimit producerLimit =
                 new ProducerLimit(memory.pool(Pool.PRODUCERS), this::expireProducers, logThrottle);
         BatchWorkers workers = new BatchWorkers(scheduler);
+        this.partitionLoops = new PartitionLoops(scheduler.loops());
+        this.openElsewhere = new OpenElsewhere(scheduler.loops());
         for (int i = 0; i < scheduler.loops(); i++) {
             shards.add(new Shard(
                     nodeId,
@@ -133,6 +140,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
                     clock,
                     allocator,
                     new Transport(peers, i),
+                    openElsewhere,
                     announcer,
                     memory,
                     producerLimit,
@@ -208,9 +216,13 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         return shardOf(id).loop();
     }
 
-    /** The shard a partition belongs to, always the same one. */
+    public PartitionLoops partitionLoops() {
+        return partitionLoops;
+    }
+
+    /** The shard a partition belongs to, always the same one while {@link #partitionLoops} has its topic. */
     public Shard shardOf(PartitionId id) {
-        return shardOf(id.topicId().hashCode(), id.partition());
+        return shardOf(id.topicId(), id.partition());
     }
 
     /** The open replicas that have a duty now. */
@@ -247,11 +259,13 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     }
 
     private Shard shardOf(GroupId id) {
-        return shardOf(id.topicId().hashCode(), id.partition());
+        return shardOf(id.topicId(), id.partition());
     }
 
-    private Shard shardOf(int topicHash, int partition) {
-        return shards.get(Math.floorMod(topicHash + partition, shards.size()));
+    /** An unknown partition has no replica in use, so any shard can drop its messages. */
+    private Shard shardOf(UUID topicId, int partition) {
+        int index = partitionLoops.indexOf(topicId, partition);
+        return shards.get(index == PartitionLoops.UNKNOWN ? 0 : index);
     }
 
     @Override
@@ -365,15 +379,28 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     }
 
     private void groups(int node, ByteBuf frame) {
-        Set<Shard> named = new LinkedHashSet<>();
-        take(node, frame.retainedDuplicate(), copy -> GroupHost.forEachGroup(copy, id -> named.add(shardOf(id))));
-        for (Shard shard : named) {
+        Map<Shard, Set<GroupId>> named = new LinkedHashMap<>();
+        take(node, frame.retainedDuplicate(), copy -> {
+            boolean open = GroupHost.saysOpen(copy);
+            GroupHost.forEachGroup(copy, id -> {
+                if (!hasShard(id)) {
+                    openElsewhere.note(node, id, open);
+                }
+                // Asks again, because a replica that has opened in between may have missed the note.
+                if (hasShard(id)) {
+                    named.computeIfAbsent(shardOf(id), shard -> new HashSet<>()).add(id);
+                }
+            });
+        });
+        named.forEach((shard, ids) -> {
             ByteBuf own = frame.retainedDuplicate();
-            shard.loop()
-                    .dispatch(() -> take(
-                            node, own, copy -> shard.host().receiveGroups(node, copy, id -> shardOf(id) == shard)));
-        }
+            shard.loop().dispatch(() -> take(node, own, copy -> shard.host().receiveGroups(node, copy, ids::contains)));
+        });
         frame.release();
+    }
+
+    private boolean hasShard(GroupId id) {
+        return partitionLoops.indexOf(id.topicId(), id.partition()) != PartitionLoops.UNKNOWN;
     }
 
     /** Each other loop that the frame has messages for gets one task. */

@@ -61,6 +61,7 @@ public final class Controllers {
     Controllers(int term, Map<String, String> properties, MemoryPlan memory) {
         Map<String, String> all = new TreeMap<>(properties);
         all.put("node.id", "0");
+        all.putIfAbsent("num.network.threads", "1");
         all.putIfAbsent("controller.quorum.voters", "0@127.0.0.1:9092,1@b:1,2@c:1,3@d:1,4@e:1");
         BrokerConfig config = BrokerConfig.of(all);
         machine = new ClusterController(
@@ -72,6 +73,7 @@ public final class Controllers {
                 new SplittableRandom(42),
                 List::of,
                 false,
+                config.eventLoops(),
                 new MetadataLoader(),
                 new MetadataBudget(memory, config));
     }

@@ -45,12 +45,6 @@ public final class GroupHost {
     private static final byte OPEN_TOO = 2;
     private static final byte CLOSED = 3;
 
-    /**
-     * So many of the groups open elsewhere are remembered, those last heard of: some are long deleted, and what this broker is to have a
-     * replica of is told about just before.
-     */
-    private static final int MAX_OPEN_ELSEWHERE = 200_000;
-
     /** So many of the latest closings are told again: more than a failing disk brings about at once. */
     private static final int MAX_CLOSED = 20_000;
 
@@ -66,9 +60,7 @@ public final class GroupHost {
     private final TickQueue ticking = new TickQueue();
     private final FollowerRanking ranking = new FollowerRanking();
     private final ElectionSlots elections = new ElectionSlots();
-
-    /** Where groups are open that are not open here, the last heard of last: whom to tell if they will be. */
-    private final Map<GroupId, NodeSet> openElsewhere = new LinkedHashMap<>();
+    private final OpenElsewhere openElsewhere;
 
     /** Groups that were closed here, the latest last. Some may be open again. */
     private final Queue<GroupId> closed = new ArrayDeque<>();
@@ -89,9 +81,24 @@ public final class GroupHost {
     /** For each broker that has just gone down, the groups that may not know it yet. */
     private final Map<Integer, Deque<RaftGroup>> untold = new TreeMap<>();
 
-    /** @param nanoTime a monotonic clock */
+    /** The host of a node that has only one. */
     public GroupHost(int nodeId, Outbox outbox, Executor loop, ByteBufAllocator allocator, LongSupplier nanoTime) {
+        this(nodeId, outbox, new OpenElsewhere(1), loop, allocator, nanoTime);
+    }
+
+    /**
+     * @param openElsewhere shared by the node's hosts
+     * @param nanoTime a monotonic clock
+     */
+    public GroupHost(
+            int nodeId,
+            Outbox outbox,
+            OpenElsewhere openElsewhere,
+            Executor loop,
+            ByteBufAllocator allocator,
+            LongSupplier nanoTime) {
         this.nodeId = nodeId;
+        this.openElsewhere = openElsewhere;
         this.outbox = outbox;
         this.openNotices = new OpenGroupsNotices(outbox);
         this.linkThrottle = new LinkThrottle(outbox::pendingBytes, nanoTime, () -> this.onBusy.run());
@@ -252,7 +259,7 @@ public final class GroupHost {
             }
             RaftGroup group = groups.get(id);
             if (group == null) {
-                isElsewhere(from, id, kind != CLOSED);
+                openElsewhere.note(from, id, kind != CLOSED);
                 continue;
             }
             if (!isUp) {
@@ -304,16 +311,9 @@ public final class GroupHost {
         }
     }
 
-    private void isElsewhere(int node, GroupId id, boolean open) {
-        NodeSet known = openElsewhere.remove(id);
-        NodeSet before = known == null ? NodeSet.EMPTY : known;
-        NodeSet now = open ? before.with(node) : before.without(node);
-        if (!now.isEmpty()) {
-            openElsewhere.put(id, now);
-        }
-        if (openElsewhere.size() > MAX_OPEN_ELSEWHERE) {
-            openElsewhere.remove(openElsewhere.keySet().iterator().next());
-        }
+    /** Whether an unread frame of kind {@link PeerFrame#GROUPS} says that its groups are open, and not that they were closed. */
+    public static boolean saysOpen(ByteBuf frame) {
+        return frame.getByte(frame.readerIndex() + 1) != CLOSED;
     }
 
     private static ByteBuf readPart(ByteBuf frame) {
@@ -423,10 +423,8 @@ public final class GroupHost {
 
     /** A group is taken in: brokers that have it open already hear that it is open here too. */
     void started(RaftGroup group) {
-        NodeSet known = openElsewhere.remove(group.id());
-        if (known != null) {
-            announce(group, OPEN, known.minus(group.core().configuration().members()));
-        }
+        NodeSet known = openElsewhere.take(group.id());
+        announce(group, OPEN, known.minus(group.core().configuration().members()));
     }
 
     /** Says to these nodes that the group is open here, as far as they are up. The others hear when they are. */
@@ -445,11 +443,11 @@ public final class GroupHost {
             // Members that seem down count too: they may never ask again, and a re-created replica knows no members.
             NodeSet peers =
                     group.core().peersUp().union(group.core().configuration().members());
-            peers.without(nodeId).forEach(node -> isElsewhere(node, group.id(), true));
+            peers.without(nodeId).forEach(node -> openElsewhere.note(node, group.id(), true));
             int leader = group.core().leaderId();
             if (leader != RaftCore.NO_NODE && leader != nodeId) {
                 // Its entries can overtake its answer that the group is open.
-                isElsewhere(leader, group.id(), true);
+                openElsewhere.note(leader, group.id(), true);
             }
             announce(group, CLOSED, peers);
         }

@@ -85,6 +85,7 @@ public final class ControllerComponent implements Component {
                 parts.environment().random().newGenerator(),
                 parts.directories()::logs,
                 parts.directories().ignoreCase(),
+                parts.environment().scheduler().loops(),
                 parts.metadata().loader(),
                 new MetadataBudget(parts.memory(), parts.config()));
         ReplicaView replica = parts.metadataReplica();

@@ -86,6 +86,7 @@ public final class AdminFixture {
                         new SplittableRandom(1),
                         List::of,
                         false,
+                        1,
                         metadata.loader(),
                         new MetadataBudget(MemoryPlan.fixed(() -> 0), config)),
                 loop);
