@@ -67,6 +67,9 @@ public final class HeapAccount {
      * @throws CoordinatorException COORDINATOR_NOT_AVAILABLE, which clients retry
      */
     public void require(String id, long growth, boolean isNew) {
+        if (growth > 0 && !memory.fitsHeap(growth, isNew)) {
+            throw memory.refuse(growth);
+        }
         if (growth <= 0 || memory.isWithinLimit(growth)) {
             return;
         }

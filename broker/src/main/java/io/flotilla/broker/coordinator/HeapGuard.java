@@ -52,13 +52,12 @@ final class HeapGuard {
         poll(loop, () -> memory.loadableBytes() > wait.neededBytes(), MAX_POLLS, retry);
     }
 
-    /** Ends the wait. State above its pool's limit lives on memory that others may claim, so {@code evict} runs if they do. */
-    void loaded(ClientLoop loop, StateMemory memory, Runnable evict) {
+    /** Ends the wait. */
+    void loaded() {
         if (waiting != null) {
             LOG.info("{}: the coordinator's state fits the heap again", name);
         }
         reset();
-        watch(loop, memory, evict);
     }
 
     /** Forgets the wait and stops polling. */
@@ -72,7 +71,9 @@ final class HeapGuard {
         generation++;
     }
 
-    private void watch(ClientLoop loop, StateMemory memory, Runnable evict) {
+    /** Runs {@code evict} if the heap fills while the state is overdrawn. Replaces any earlier poll. */
+    void watch(ClientLoop loop, StateMemory memory, Runnable evict) {
+        cancel();
         if (memory.mustEvict()) {
             evict.run();
         } else if (memory.isOverdrawn()) {

@@ -114,6 +114,18 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
         return heapGuard.waiting();
     }
 
+    /** Makes an active machine watch the heap while its state is {@linkplain StateMemory#isOverdrawn overdrawn}. */
+    public void watchHeap() {
+        Tenure<S> current = tenure;
+        if (heapBytes() > 0 && current != null) {
+            current.loop().execute(() -> {
+                if (tenure == current && current.isActive()) {
+                    heapGuard.watch(current.loop(), current.heapAccount().memory(), this::awaitHeap);
+                }
+            });
+        }
+    }
+
     private <R> CompletableFuture<R> call(Function<Tenure<S>, CompletableFuture<R>> call) {
         Tenure<S> current = tenure;
         if (current == null) {
@@ -154,8 +166,11 @@ public final class MachineHost<S extends StateMachine> implements ReplicaListene
     private void loadEnded(Tenure<S> current, boolean fits) {
         if (!fits) {
             awaitHeap();
-        } else if (tenure == current && current.heapAccount() != null) {
-            heapGuard.loaded(current.loop(), current.heapAccount().memory(), this::awaitHeap);
+        } else if (tenure == current) {
+            heapGuard.loaded();
+            if (current.heapAccount() != null && current.heapAccount().memory().isOverdrawn()) {
+                watchHeap();
+            }
         }
     }
 

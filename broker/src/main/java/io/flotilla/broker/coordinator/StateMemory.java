@@ -81,22 +81,36 @@ public final class StateMemory {
 
     /** Returns whether the limit is reached, or would still stop what was recently refused. */
     public boolean isFull() {
-        return !isWithinLimit(pool.isRefusing() ? lastRefusedBytes : 1);
+        long growth = pool.isRefusing() ? lastRefusedBytes : 1;
+        return !isWithinLimit(growth) || !fitsHeap(growth, true);
     }
 
-    /** Returns how much more stored state coordinators may load, or by how much they hold too much if negative. */
+    /**
+     * Returns how much more state the heap can hold, or by how much it holds too much if negative. A pool within its limit may go
+     * further than one above it, which then gives way.
+     */
     public long loadableBytes() {
-        return Math.max(pool.limitBytes() - usedBytes(), unusedHeapBytes.getAsLong());
+        long unused = unusedHeapBytes.getAsLong();
+        long belowLimit = pool.limitBytes() - usedBytes();
+        if (unused >= belowLimit) {
+            return unused;
+        }
+        return pool.isConfigured() ? belowLimit : Math.min(belowLimit, unused + 2 * minReserveBytes);
     }
 
-    /** Returns whether the state takes memory that the plan has for other pools, or as headroom. */
-    boolean isOverdrawn() {
-        return usedBytes() > pool.limitBytes();
+    /** Returns whether the state takes memory that other pools may claim, so that its coordinators must watch {@link #mustEvict}. */
+    public boolean isOverdrawn() {
+        return usedBytes() > pool.limitBytes() || unusedHeapBytes.getAsLong() < 0;
     }
 
-    /** Returns whether the heap has filled so far since a load that coordinators must drop their state. A reserve fits in between. */
+    /** Returns whether other pools have filled the heap so far that coordinators must drop their state. */
     boolean mustEvict() {
         return loadableBytes() < -minReserveBytes;
+    }
+
+    /** No guarantee or reserve applies on a full heap. Existing ids stop half way to {@link #mustEvict}. */
+    boolean fitsHeap(long growth, boolean isNew) {
+        return growth - (isNew ? 0 : minReserveBytes / 2) <= loadableBytes();
     }
 
     /** Returns the largest holders, largest first. */

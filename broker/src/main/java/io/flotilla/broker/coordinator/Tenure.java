@@ -84,6 +84,10 @@ final class Tenure<S extends StateMachine> {
         return partition;
     }
 
+    boolean isActive() {
+        return refusal == null;
+    }
+
     ClientLoop loop() {
         return loop;
     }

@@ -16,6 +16,7 @@ import io.flotilla.broker.coordinator.TransactionalWrite;
 import io.flotilla.broker.coordinator.VerificationGuard;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metadata.BrokerInfo;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataCache;
@@ -30,11 +31,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
@@ -55,6 +58,7 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
     private final LeaderTable leaders;
     private final Liveness liveness;
     private final Runnable createTopic;
+    private final StateCopies copies;
     /** By partition number. */
     private final Map<Integer, Slot<S>> slots = new ConcurrentSkipListMap<>();
 
@@ -77,6 +81,7 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
         this.leaders = leaders;
         this.liveness = liveness;
         this.createTopic = createTopic;
+        this.copies = new StateCopies(MemoryPlan.jvmHeapBytes(), clock::nanoTime);
     }
 
     /**
@@ -161,6 +166,32 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
      * waits for heap, like one without a leader: an operator must be able to list the loaded state to delete it.
      */
     public final <R> CompletableFuture<List<R>> readAll(Function<S, Outcome<R>> command) {
+        long stateBytes = slots.values().stream()
+                .mapToLong(slot -> slot.host().heapBytes())
+                .sum();
+        return copies.run(stateBytes, Runnable::run, () -> readActive(command));
+    }
+
+    /**
+     * Asks for each item as {@link Futures#gatherInSlices} does, where an answer may copy all state of the item's key. Takes turns with
+     * other such requests while the keys' partitions hold much state.
+     */
+    public final <A, R> CompletableFuture<List<R>> copyEach(
+            Executor loop, List<A> items, Function<A, String> keyOf, Function<A, CompletableFuture<R>> ask) {
+        TopicInfo topic = metadata.image().topic(topicName);
+        long stateBytes = topic == null
+                ? 0
+                : items.stream()
+                        .map(item -> slots.get(partitionOf(keyOf.apply(item), topic)))
+                        .filter(Objects::nonNull)
+                        .map(Slot::host)
+                        .distinct()
+                        .mapToLong(MachineHost::heapBytes)
+                        .sum();
+        return copies.run(stateBytes, loop, () -> Futures.gatherInSlices(loop, items, ask));
+    }
+
+    private <R> CompletableFuture<List<R>> readActive(Function<S, Outcome<R>> command) {
         List<CompletableFuture<Optional<R>>> parts = new ArrayList<>();
         for (Slot<S> slot : slots.values()) {
             if (slot.host().heapWait() != null) {
@@ -238,6 +269,11 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
             }
         });
         return all;
+    }
+
+    /** Makes the active machines drop their state if other pools fill the heap; see {@link MachineHost#watchHeap}. */
+    public final void watchHeap() {
+        slots.values().forEach(slot -> slot.host().watchHeap());
     }
 
     /** Makes the active machines apply a shorter expiry time at once. */

@@ -83,7 +83,11 @@ public final class MemoryPlan {
 
     /** What all pools of the area hold. */
     public long usedBytes(Area area) {
-        return poolsOf(area).stream().mapToLong(MemoryPool::usedBytes).sum();
+        long bytes = 0;
+        for (MemoryPool pool : pools) {
+            bytes += pool.id().area == area ? pool.usedBytes() : 0;
+        }
+        return bytes;
     }
 
     /**

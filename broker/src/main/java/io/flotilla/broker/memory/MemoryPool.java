@@ -110,6 +110,11 @@ public final class MemoryPool {
         return Math.min(maxBytes, guaranteedBytes + Math.max(0, available));
     }
 
+    /** Returns whether an operator has set the limit. */
+    public boolean isConfigured() {
+        return configuredBytes != UNSET;
+    }
+
     /** Sets an operator's limit, which holds whatever the other pools use. Null returns to the plan. */
     public void setLimit(@Nullable Long bytes) {
         configuredBytes = bytes == null ? UNSET : bytes;

@@ -1,6 +1,7 @@
 package io.flotilla.broker.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.Pool;
@@ -74,7 +75,7 @@ class HeapGuardTest {
 
     @Test
     void stateWithinItsGuaranteeLoadsOnAFullHeap() {
-        takeOver(60, 400);
+        takeOver(40, 400);
 
         assertThat(read()).isCompletedWithValue("served");
     }
@@ -99,6 +100,34 @@ class HeapGuardTest {
         plan.pool(Pool.TRANSACTIONAL_IDS).add(32 * MIB);
         loop.advance(1_000);
         assertWaits();
+    }
+
+    @Test
+    void stateThatFittedItsLimitGivesWayToReplicas() {
+        takeOver(200, 0);
+        plan.pool(Pool.REPLICAS).add(200 * MIB);
+        host.watchHeap();
+        loop.advance(5_000);
+        assertThat(read()).isCompletedWithValue("served");
+
+        plan.pool(Pool.REPLICAS).add(50 * MIB);
+        loop.advance(1_000);
+        assertWaits();
+    }
+
+    @Test
+    void aFullHeapRefusesNewIdsFirstAndThenGrowthDespiteTheGuarantee() {
+        HeapAccount account = new HeapAccount(memory);
+        plan.pool(Pool.REPLICAS).add(440 * MIB);
+        account.require("new", MIB, true);
+
+        plan.pool(Pool.REPLICAS).add(5 * MIB);
+        assertThatThrownBy(() -> account.require("new", MIB, true)).isInstanceOf(CoordinatorException.class);
+        assertThat(memory.isFull()).isTrue();
+        account.require("old", MIB, false);
+
+        plan.pool(Pool.REPLICAS).add(10 * MIB);
+        assertThatThrownBy(() -> account.require("old", MIB, false)).isInstanceOf(CoordinatorException.class);
     }
 
     @Test

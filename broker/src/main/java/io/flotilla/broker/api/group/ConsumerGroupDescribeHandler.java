@@ -43,9 +43,11 @@ public final class ConsumerGroupDescribeHandler
         if (!ConsumerGroupHeartbeatHandler.isEnabled(metadata)) {
             return CompletableFuture.failedFuture(ConsumerGroupHeartbeatHandler.disabled(metadata));
         }
-        return Futures.gatherInSlices(
+        return coordinators
+                .copyEach(
                         context.loop(),
                         Repeats.limit(request.groupIds()),
+                        id -> id,
                         id -> describe(id, context.permissions(), request.includeAuthorizedOperations()))
                 .thenApply(groups -> new ConsumerGroupDescribeResponse(0, groups));
     }

@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.GroupDescription;
 import io.flotilla.broker.request.Access;
@@ -27,9 +26,11 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
 
     @Override
     public CompletableFuture<DescribeGroupsResponse> handle(RequestContext context, DescribeGroupsRequest request) {
-        return Futures.gatherInSlices(
+        return coordinators
+                .copyEach(
                         context.loop(),
                         Repeats.limit(request.groups()),
+                        id -> id,
                         id -> GroupCalls.part(
                                 coordinators.read(id, machine -> machine.describe(id)),
                                 found -> found == null

@@ -25,6 +25,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -55,11 +56,13 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         boolean byId = context.apiVersion() >= TOPIC_IDS_SINCE;
         MetadataImage image = metadata.image();
         List<OffsetFetchRequest.Group> asked = limitRepeats(groups(context, request), byId);
-        return Futures.gatherInSlices(
-                        context.loop(),
-                        asked,
-                        group -> fetchAllowed(context.permissions(), group, image, byId, request.requireStable()))
-                .thenApply(groups -> response(context, request, groups));
+        Function<OffsetFetchRequest.Group, CompletableFuture<OffsetFetchResponse.Group>> fetch =
+                group -> fetchAllowed(context.permissions(), group, image, byId, request.requireStable());
+        // Consumers name their partitions, and never wait for a turn.
+        var fetched = asked.stream().allMatch(group -> group.topics() != null)
+                ? Futures.gatherInSlices(context.loop(), asked, fetch)
+                : coordinators.copyEach(context.loop(), asked, OffsetFetchRequest.Group::groupId, fetch);
+        return fetched.thenApply(groups -> response(context, request, groups));
     }
 
     @Override

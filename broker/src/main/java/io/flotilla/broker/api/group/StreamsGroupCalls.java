@@ -6,7 +6,9 @@ import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.streams.StreamsGroups;
 import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.security.Principal;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -39,5 +41,11 @@ public final class StreamsGroupCalls {
             return CompletableFuture.failedFuture(e);
         }
         return call.get();
+    }
+
+    /** Describes each group; see {@link GroupCoordinators#copyEach}. */
+    <R> CompletableFuture<List<R>> copyEach(
+            Executor loop, List<String> ids, Function<String, CompletableFuture<R>> describe) {
+        return coordinators.copyEach(loop, ids, id -> id, describe);
     }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.group;
 
-import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
@@ -28,7 +27,7 @@ public final class StreamsGroupDescribeHandler
     @Override
     public CompletableFuture<StreamsGroupDescribeResponse> handle(
             RequestContext context, StreamsGroupDescribeRequest request) {
-        return Futures.gatherInSlices(
+        return calls.copyEach(
                         context.loop(),
                         Repeats.limit(request.groupIds()),
                         id -> describe(context.permissions(), id, request))

@@ -8,7 +8,9 @@ import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.internaltopic.FeatureGate;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -65,5 +67,11 @@ public final class ShareGroupCalls {
         return failure -> response.apply(
                 CoordinatorException.errorOf(failure),
                 String.valueOf(Futures.cause(failure).getMessage()));
+    }
+
+    /** Describes each group; see {@link GroupCoordinators#copyEach}. */
+    <R> CompletableFuture<List<R>> copyEach(
+            Executor loop, List<String> ids, Function<String, CompletableFuture<R>> describe) {
+        return coordinators.copyEach(loop, ids, id -> id, describe);
     }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.broker.api.sharegroup;
 
-import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
@@ -34,7 +33,7 @@ public final class ShareGroupDescribeHandler implements Handler<ShareGroupDescri
     @Override
     public CompletableFuture<ShareGroupDescribeResponse> handle(
             RequestContext context, ShareGroupDescribeRequest request) {
-        return Futures.gatherInSlices(context.loop(), Repeats.limit(request.groupIds()), id -> describe(id)
+        return groups.copyEach(context.loop(), Repeats.limit(request.groupIds()), id -> describe(id)
                         .thenApply(group ->
                                 authorized(group, context.permissions(), request.includeAuthorizedOperations()))
                         .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(id, error, message))))

@@ -59,7 +59,10 @@ public final class MemoryHealthComponent implements Component {
                         new Kind("share groups", shares.coordinators(), groups.heap(), GROUPS_REMEDY),
                         new Kind("transactional ids", transactions.coordinators(), transactions.heap(), IDS_REMEDY)));
         this.metadata = new MetadataBudget(parts.memory(), parts.config());
-        this.check = PeriodicTask.every(parts.metadataLoop(), CHECK_INTERVAL_MS, health::logChanges);
+        this.check = PeriodicTask.every(parts.metadataLoop(), CHECK_INTERVAL_MS, () -> {
+            health.logChanges();
+            coordinators.watchHeap();
+        });
         parts.metrics()
                 .gauge(
                         "flotilla_coordinator_takeover_shortfall_bytes",
