@@ -284,7 +284,8 @@ public final class ClusterController implements StateMachine {
     }
 
     public Outcome<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request, MutationQuota quota) {
-        return new PartitionCreation(state, config, layers(), liveness, policy()).create(request, quota);
+        return new PartitionCreation(state, config, layers(), liveness, policy(), growth(Permissions.ALL))
+                .create(request, quota);
     }
 
     public Outcome<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request) {

@@ -172,7 +172,7 @@ public final class MirrorUpdates {
                             count - topic.partitions(),
                             topic.targets().get(0).size(),
                             topic.configs());
-            new ReplicaCapacity(state, config).admit(placed);
+            new ReplicaCapacity(state, config, growth).admit(placed);
             List<ClusterPartitionsRecord.Partition> added =
                     placed.stream().map(ClusterPartitionsRecord.Partition::new).toList();
             // The mirror's record comes first, so that no image shows the new partitions as writable.

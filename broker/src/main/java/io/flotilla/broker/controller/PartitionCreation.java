@@ -2,6 +2,7 @@ package io.flotilla.broker.controller;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.config.read.ConfigLayers;
+import io.flotilla.broker.controller.budget.Growth;
 import io.flotilla.broker.controller.budget.ReplicaCapacity;
 import io.flotilla.broker.controller.rules.Duplicates;
 import io.flotilla.broker.controller.rules.Refusal;
@@ -34,9 +35,14 @@ final class PartitionCreation {
     private final List<MachineRecord> records = new ArrayList<>();
 
     PartitionCreation(
-            MetadataState state, BrokerConfig config, ConfigLayers layers, Liveness liveness, TopicPolicy policy) {
+            MetadataState state,
+            BrokerConfig config,
+            ConfigLayers layers,
+            Liveness liveness,
+            TopicPolicy policy,
+            Growth growth) {
         this.state = state;
-        this.capacity = new ReplicaCapacity(state, config);
+        this.capacity = new ReplicaCapacity(state, config, growth);
         this.planner = new PartitionPlanner(state, config, layers, liveness);
         this.policy = policy;
     }

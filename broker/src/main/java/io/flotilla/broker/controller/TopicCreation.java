@@ -99,7 +99,7 @@ final class TopicCreation {
         this.disksIgnoreCase = disksIgnoreCase;
         this.evenFactors = EvenFactorPolicy.of(config);
         this.tables = new TableClaims(state, layers);
-        this.capacity = new ReplicaCapacity(state, config);
+        this.capacity = new ReplicaCapacity(state, config, growth);
         this.planner = new PartitionPlanner(state, config, layers, liveness);
     }
 

@@ -215,6 +215,15 @@ class MetadataBudgetTest {
     }
 
     @Test
+    void replicasLeaveTheHeapThatGroupsHold() {
+        register(0, 32 * MIB);
+        memory.pool(Pool.GROUPS).add(13 * MIB);
+
+        assertThat(fill(i -> create("sales." + i, "retention.ms", "1"))).contains("Delete topics or groups");
+        assertThat(controller.image().topics()).hasSizeBetween(900, 1_100);
+    }
+
+    @Test
     void healthWarnsBeforeTheFirstRefusal() {
         MetadataBudget budget = new MetadataBudget(memory, BrokerConfig.of(Map.of("node.id", "0")));
         Optional<Problem> problem = Optional.empty();

@@ -21,6 +21,11 @@ public interface Growth {
     /** Admits a change of all that is set on a resource, which may be a new topic. */
     void admit(ConfigResource resource, Map<String, String> before, Map<String, String> after);
 
+    /** Returns the heap that groups, transactional ids and schemas take on this broker. Ids are hashed, so others hold about as much. */
+    default long storedStateBytes() {
+        return 0;
+    }
+
     /** Admits bytes of a kind that only administrators change. */
     void admit(MetadataSize.Kind kind, long bytes);
 }

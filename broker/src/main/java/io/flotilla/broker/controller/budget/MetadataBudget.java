@@ -18,6 +18,7 @@ import io.flotilla.wire.message.DescribeMemoryResponse.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ public final class MetadataBudget {
     private record Limit(long bytes, @Nullable Integer broker) {}
 
     private final MemoryPool pool;
+    private final List<MemoryPool> storedState;
     private final long heapBytes;
 
     /** An operator's limit holds whatever the brokers' heaps are. */
@@ -58,6 +60,9 @@ public final class MetadataBudget {
 
     public MetadataBudget(MemoryPlan plan, BrokerConfig config) {
         this.pool = plan.pool(Pool.METADATA);
+        this.storedState = Stream.of(Pool.GROUPS, Pool.TRANSACTIONAL_IDS, Pool.SCHEMAS)
+                .map(plan::pool)
+                .toList();
         this.heapBytes = plan.sizeBytes(Pool.Area.HEAP);
         this.isConfigured = config.get(MemoryProperties.METADATA) != null;
     }
@@ -165,6 +170,11 @@ public final class MetadataBudget {
             long heldBytes = image.size().bytes(kind);
             boolean isInReserve = heldBytes + addedBytes + bytes <= pool.guaranteedBytes() / GUARANTEE_PER_RESERVE;
             take(bytes, bytes <= 0 || isInReserve || fits(heldBytes, bytes));
+        }
+
+        @Override
+        public long storedStateBytes() {
+            return storedState.stream().mapToLong(MemoryPool::usedBytes).sum();
         }
 
         private boolean fits(long heldBytes, long bytes) {

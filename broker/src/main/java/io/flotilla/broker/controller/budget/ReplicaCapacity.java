@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps the replicas of new partitions within the heap of each broker, beside the metadata. The default limit on partitions follows only
+ * Keeps the replicas of new partitions within the heap of each broker, beside the metadata and other stored state. The default limit on partitions follows only
  * the leader's heap. An operator who sets that limit decides alone. Made for one request.
  */
 @NullMarked
@@ -24,15 +24,15 @@ public final class ReplicaCapacity {
 
     private final MetadataState state;
     private final boolean isConfigured;
-    private final long metadataBytes;
+    private final long storedBytes;
 
     /** By broker, the replicas that this request has added, which the state lacks. */
     private Map<Integer, Integer> added = Map.of();
 
-    public ReplicaCapacity(MetadataState state, BrokerConfig config) {
+    public ReplicaCapacity(MetadataState state, BrokerConfig config, Growth growth) {
         this.state = state;
         this.isConfigured = config.get(BrokerProperties.MAX_PARTITIONS) != null;
-        this.metadataBytes = state.image().size().bytes();
+        this.storedBytes = state.image().size().bytes() + growth.storedStateBytes();
     }
 
     /** Counts the replicas of new partitions, or throws {@link Refusal} if one of their brokers lacks the heap. */
@@ -52,18 +52,18 @@ public final class ReplicaCapacity {
         if (heapBytes.isEmpty()) {
             return;
         }
-        long capacity = Math.max(0, MemoryPlan.pooledHeapBytes(heapBytes.getAsLong()) - metadataBytes) / REPLICA_BYTES;
+        long capacity = Math.max(0, MemoryPlan.pooledHeapBytes(heapBytes.getAsLong()) - storedBytes) / REPLICA_BYTES;
         if (replicas > capacity) {
             throw new Refusal(
                     ErrorCode.POLICY_VIOLATION,
-                    ("Broker %d would have %d replicas, and its heap of %s holds %d beside %s of cluster metadata."
-                                    + " Delete topics, add heap or brokers, or set %s")
+                    ("Broker %d would have %d replicas, and its heap of %s holds %d beside %s of metadata, groups, ids and schemas."
+                                    + " Delete topics or groups, add heap or brokers, or set %s")
                             .formatted(
                                     broker,
                                     replicas,
                                     Holders.format(heapBytes.getAsLong()),
                                     capacity,
-                                    Holders.format(metadataBytes),
+                                    Holders.format(storedBytes),
                                     BrokerProperties.MAX_PARTITIONS.name()));
         }
     }
