@@ -3,6 +3,7 @@ package io.flotilla.sim;
 import io.flotilla.check.Checker;
 import io.flotilla.check.Event;
 import io.flotilla.check.History;
+import io.flotilla.check.Partition;
 import io.flotilla.check.Violation;
 import io.flotilla.sim.cluster.Health;
 import io.flotilla.sim.cluster.SimCluster;
@@ -21,6 +22,7 @@ import io.flotilla.sim.workloads.BalanceWorkload;
 import io.flotilla.sim.workloads.BulkWorkload;
 import io.flotilla.sim.workloads.BystanderWorkload;
 import io.flotilla.sim.workloads.ConsumerWorkload;
+import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.DirectoryMoves;
 import io.flotilla.sim.workloads.FeatureWorkload;
 import io.flotilla.sim.workloads.FinalLogs;
@@ -28,8 +30,10 @@ import io.flotilla.sim.workloads.FloodWorkload;
 import io.flotilla.sim.workloads.HoldWorkload;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.LeaderRackWorkload;
+import io.flotilla.sim.workloads.PartitionReader;
 import io.flotilla.sim.workloads.PartitionReader.Reads;
 import io.flotilla.sim.workloads.ProducerWorkload;
+import io.flotilla.sim.workloads.RackConsumer;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.workloads.Workload;
 import io.flotilla.sim.workloads.groups.GroupWorkload;
@@ -189,6 +193,8 @@ final class Simulation {
             return RecoverySimulation.run(options, variant);
         } else if (RebuildSimulation.isPartOf(options)) {
             return RebuildSimulation.run(options, variant, Map.of());
+        } else if (FollowerReadSimulation.isPartOf(options)) {
+            return FollowerReadSimulation.run(options, variant);
         }
         return RestoreSimulation.isPartOf(options) ? RestoreSimulation.run(options, variant) : null;
     }
@@ -397,10 +403,20 @@ final class Simulation {
         }
         if (mix.racks()) {
             placements.add(new LeaderRackWorkload(newClient("racks"), cluster, ALL_TOPICS));
+            addRackConsumer(1, TOPICS.get(0), Reads.ANYWHERE);
+            addRackConsumer(2, LINEARIZABLE, Reads.CURRENT_ANYWHERE);
+            addRackConsumer(3, TransactionWorkload.TOPICS.get(0), Reads.COMMITTED_ANYWHERE);
         }
         if (mix.flood()) {
             workloads.add(new FloodWorkload(this::newClient, health, PARTITIONS));
         }
+    }
+
+    private void addRackConsumer(int rack, String topic, Reads reads) {
+        SimClient client = newClient("nearby" + rack);
+        Directory directory = new Directory(client, options.brokers());
+        var reader = new PartitionReader(client, history, directory, new Partition(topic, 0), oracle, reads);
+        workloads.add(new RackConsumer(reader, LeaderRackWorkload.RACK + rack, health));
     }
 
     private List<CreateTopicsRequest.Config> configs(String topic) {

@@ -96,7 +96,7 @@ final class CalmCluster {
             broker.observe(check); // Its later processes.
             oracle.look(broker);
         }
-        new MetadataOracle(world, network, brokers, oracle).check();
+        new MetadataOracle(world, network, brokers, oracle, MetadataOracle.MAX_LAG_MS).check();
     }
 
     /** Starts brokers 1 to {@code size}, and waits until they are ready. */

@@ -60,6 +60,7 @@ enum WrongVariant {
     UNBOUNDED_FLUSH_ROUND(WrongLog.UNBOUNDED_FLUSH_ROUND),
     SILENT_HOLDER_IGNORED(WrongServing.SILENT_HOLDER_IGNORED),
     UNBOUNDED_FOLLOWER(WrongServing.UNBOUNDED_FOLLOWER),
+    LAGGING_FOLLOWER_KEEPS_CONSUMERS(WrongServing.LAGGING_FOLLOWER_KEEPS_CONSUMERS),
     MARKER_COMPACTED_TOO_EARLY(WrongLog.MARKER_COMPACTED_TOO_EARLY);
 
     private static final Set<WrongVariant> SHOW_SOON = EnumSet.of(
@@ -96,6 +97,7 @@ enum WrongVariant {
         return switch (this) {
             case UNBOUNDED_FLUSH_ROUND -> "for a working disk";
             case UNBOUNDED_FOLLOWER -> "unwritten bytes";
+            case LAGGING_FOLLOWER_KEEPS_CONSUMERS -> "trails its healthy leader";
             default -> "";
         };
     }

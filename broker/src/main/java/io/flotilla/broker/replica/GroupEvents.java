@@ -197,7 +197,7 @@ final class GroupEvents implements GroupListener {
 
     @Override
     public void redirectsConsumers(boolean redirects) {
-        replica.redirectsConsumers = redirects;
+        replica.redirectsConsumers = rules.redirectsConsumers(redirects);
         replica.stateChanged();
     }
 

@@ -47,6 +47,11 @@ public class ServingRules {
         return stable;
     }
 
+    /** A follower sends its consumers back when the leader orders it to. */
+    boolean redirectsConsumers(boolean ordered) {
+        return ordered;
+    }
+
     /** A holder without a known position holds every record. */
     long unknownHolderPosition() {
         return 0;

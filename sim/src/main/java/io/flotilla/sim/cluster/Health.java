@@ -41,6 +41,12 @@ public final class Health {
         return newest;
     }
 
+    /** Returns a broker's replica of a leader's partition, or null. It is another object after each restart or move. */
+    public @Nullable Replica replicaOn(int broker, Leader leader) {
+        SimBroker machine = cluster.broker(broker);
+        return machine.isRunning() ? replica(machine, leader.replica().id()) : null;
+    }
+
     /** Whether a client's requests reach a broker that runs. Its disk and its peers may be in any state. */
     public boolean isReachable(SimBroker broker, SimClient client) {
         return !excuse(Excuse.ACTIVE_FAULT, !runs(broker) || !network.isClear(client.host(), broker.host()));
@@ -75,10 +81,19 @@ public final class Health {
 
     /** Whether a broker declines leadership for problems that faults explain. After a relapse, that lasts a minute or more. */
     public boolean isUnfitAfterFault(SimBroker broker) {
+        return isUnfitAfterFault(broker, Excuse.UNFIT_LEADER);
+    }
+
+    /** Whether a broker's followers get no consumers, for the problems of {@link #isUnfitAfterFault}. */
+    public boolean servesNoConsumersAfterFault(SimBroker broker) {
+        return isUnfitAfterFault(broker, Excuse.UNFIT_FOLLOWER);
+    }
+
+    private boolean isUnfitAfterFault(SimBroker broker, Excuse excuse) {
         List<Problem> problems =
                 broker.isRunning() ? broker.broker().fitness().verdict().problems() : List.of();
         return excuse(
-                Excuse.UNFIT_LEADER,
+                excuse,
                 !problems.isEmpty()
                         && problems.stream().allMatch(problem -> switch (problem.reason()) {
                             case DISK_FULL, DISK_HANGING, DISK_SLOW -> broker.hasBeenImpaired();

@@ -119,7 +119,8 @@ public final class SimCluster {
             });
             brokers.add(broker);
         }
-        metadata = new MetadataOracle(world, network, brokers, oracle);
+        String maxLagMs = overrides.getOrDefault("replica.lag.time.max.ms", String.valueOf(MetadataOracle.MAX_LAG_MS));
+        metadata = new MetadataOracle(world, network, brokers, oracle, Long.parseLong(maxLagMs));
         metadata.check();
     }
 

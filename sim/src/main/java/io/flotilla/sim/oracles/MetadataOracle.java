@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class MetadataOracle {
-    /** The brokers' {@code replica.lag.time.max.ms}. */
+    /** The brokers' {@code replica.lag.time.max.ms}, unless a simulation sets its own. */
     public static final long MAX_LAG_MS = 1_000;
 
     private static final long INTERVAL = 200 * SimWorld.MILLIS;
 
-    /** The allowed lag, and a second in which a broken connection may go unnoticed, and some more. */
-    private static final long TOLERANCE = (MAX_LAG_MS + 1_500) * SimWorld.MILLIS;
+    /** A second in which a broken connection may go unnoticed, and some more. */
+    private static final long TOLERANCE_MS = 1_500;
 
     /** After this time, a broker's wrong idea of who runs excuses nothing. */
     private static final long NOTICE_TIME = 5_000 * SimWorld.MILLIS;
@@ -47,6 +47,7 @@ public final class MetadataOracle {
     private final SimNetwork network;
     private final List<SimBroker> brokers;
     private final Oracle oracle;
+    private final long maxLagMs;
     private Map<Claim, Doubt> doubts = new HashMap<>();
     private boolean stopped;
     /** Those that ran at the last check. */
@@ -54,7 +55,9 @@ public final class MetadataOracle {
 
     private long disturbedAt;
 
-    public MetadataOracle(SimWorld world, SimNetwork network, List<SimBroker> brokers, Oracle oracle) {
+    /** @param maxLagMs the brokers' {@code replica.lag.time.max.ms} */
+    public MetadataOracle(SimWorld world, SimNetwork network, List<SimBroker> brokers, Oracle oracle, long maxLagMs) {
+        this.maxLagMs = maxLagMs;
         this.world = world;
         this.network = network;
         this.brokers = brokers;
@@ -124,7 +127,7 @@ public final class MetadataOracle {
     private boolean isOverdue(Claim claim, Map<Claim, Doubt> before) {
         Doubt doubt = before.getOrDefault(claim, new Doubt(world.now(), oracle.committed(claim.partition())));
         doubts.put(claim, doubt);
-        return world.now() - doubt.since() > TOLERANCE;
+        return world.now() - doubt.since() > (maxLagMs + TOLERANCE_MS) * SimWorld.MILLIS;
     }
 
     private boolean leads(int broker, PartitionId partition, int term) {

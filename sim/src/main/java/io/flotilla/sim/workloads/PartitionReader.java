@@ -64,6 +64,9 @@ public final class PartitionReader {
 
     private boolean avoidsRefusingReplicas;
 
+    /** Chooses the broker if the consumer has a rack; null otherwise. */
+    private RackRoute route;
+
     private String trouble = "nothing was answered yet";
 
     /** Where a reader reads. */
@@ -95,12 +98,25 @@ public final class PartitionReader {
         this.random = client.process().newGenerator();
     }
 
+    SimClient client() {
+        return client;
+    }
+
+    /** Sends a rack with each fetch, and lets the brokers choose the replica. */
+    void follow(RackRoute rackRoute) {
+        route = rackRoute;
+    }
+
     Partition partition() {
         return partition;
     }
 
     boolean readsCommitted() {
         return reads == Reads.COMMITTED_ANYWHERE;
+    }
+
+    boolean readsCurrent() {
+        return reads == Reads.CURRENT_ANYWHERE;
     }
 
     private byte isolationLevel() {
@@ -177,12 +193,13 @@ public final class PartitionReader {
                 .partition(partition.number())
                 .currentLeaderEpoch(epoch)
                 .fetchOffset(position)
-                .partitionMaxBytes(random.nextBoolean() ? MOST_BYTES : 1 + random.nextInt(MOST_BYTES))
+                .partitionMaxBytes(anyPartitionBytes())
                 .build();
-        int broker = reads == Reads.LEADER ? directory.leader(partition) : directory.anyReplica(partition, avoided);
+        int broker = chooseBroker();
         FetchSession session = sessions.computeIfAbsent(broker, id -> new FetchSession(partition));
         FetchRequest.Builder request = FetchRequest.builder()
                 .isolationLevel(isolationLevel())
+                .rackId(route == null ? "" : route.rack())
                 .maxWaitMs(readsCommitted() ? COMMITTED_WAIT_MS : WAIT_MS)
                 .minBytes(anyMinBytes())
                 .maxBytes(1 << 20);
@@ -202,9 +219,24 @@ public final class PartitionReader {
                 });
     }
 
+    private int chooseBroker() {
+        if (route != null) {
+            return route.broker(directory.leader(partition));
+        }
+        return reads == Reads.LEADER ? directory.leader(partition) : directory.anyReplica(partition, avoided);
+    }
+
     private void avoid(int broker) {
         avoided = broker;
         client.after(AVOID_MS, () -> avoided = 0);
+    }
+
+    /** A consumer with a rack has a time limit, so it asks for as much as Java's does. */
+    private int anyPartitionBytes() {
+        if (route != null) {
+            return 1 << 20;
+        }
+        return random.nextBoolean() ? MOST_BYTES : 1 + random.nextInt(MOST_BYTES);
     }
 
     /** Mostly whatever there is; sometimes more than a fetch may return. */
@@ -250,6 +282,9 @@ public final class PartitionReader {
     /** @param answer null if there was none */
     private void answered(int broker, FetchResponse.Partition answer, long since) {
         int of = run;
+        if (route != null) {
+            route.answered(broker, answer);
+        }
         if (answer == null) {
             retry("no answer");
             return;

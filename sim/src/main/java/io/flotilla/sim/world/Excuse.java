@@ -28,7 +28,8 @@ public enum Excuse {
     MERGE_SOURCE(50, "A merge replaced an object, which needs no undo list and may await its sweep."),
     REBUILT_OBJECT(1, "A restored cluster writes a deleted object again, with the same bytes."),
     LAST_OF_RACK(1, "The operator cancels the decommission of a rack's last broker, which a reassignment needs."),
-    UNFIT_LEADER(36, "A broker gets no leadership back for a while after a fault.");
+    UNFIT_LEADER(36, "A broker gets no leadership back for a while after a fault."),
+    UNFIT_FOLLOWER(18, "A broker gets no consumers back for a while after a fault.");
 
     private final int ceilingPercent;
     private final String sentence;

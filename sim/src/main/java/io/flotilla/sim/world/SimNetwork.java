@@ -23,6 +23,7 @@ import java.util.random.RandomGenerator;
 public final class SimNetwork {
     private static final long USUAL_DELAY = 200_000;
     private static final long CONNECT_TIMEOUT = 5 * SimWorld.SECOND;
+    private static final long UNCONGESTED_BYTES_PER_SECOND = 1_000_000_000;
 
     /** Ends the name of a way that is blocked for responses only. */
     private static final String RESPONSES = " responses";
@@ -83,6 +84,18 @@ public final class SimNetwork {
     }
 
     // ---- what faults do
+
+    /** Limits the bandwidth between two hosts in each direction, and returns what ends that. */
+    public Runnable congest(String one, String other, long bytesPerSecond) {
+        hasHadFaults = true;
+        if (link(one, other) == null) {
+            setLink(one, other, 0, UNCONGESTED_BYTES_PER_SECOND);
+        }
+        List<Bandwidth> ways =
+                List.of(link(one, other).bandwidth(), link(other, one).bandwidth());
+        ways.forEach(way -> way.limit(bytesPerSecond));
+        return () -> ways.forEach(way -> way.limit(Long.MAX_VALUE));
+    }
 
     /** Gives a host an unused address, and returns its old one. Dials to that time out if {@code dark}, and are refused otherwise. */
     public String readdress(String host, String address, boolean dark) {
@@ -163,7 +176,10 @@ public final class SimNetwork {
     }
 
     private boolean isOpen(String from, String to) {
-        return !isBlocked(from, to) && world.now() > disturbedUntil.getOrDefault(from + ">" + to, -1L);
+        Link link = link(from, to);
+        return !isBlocked(from, to)
+                && (link == null || !link.bandwidth().isLimited())
+                && world.now() > disturbedUntil.getOrDefault(from + ">" + to, -1L);
     }
 
     private void disturb(String from, String to, long nanos) {

@@ -37,6 +37,13 @@ public final class WrongServing {
         }
     };
 
+    public static final ServingRules LAGGING_FOLLOWER_KEEPS_CONSUMERS = new ServingRules() {
+        @Override
+        boolean redirectsConsumers(boolean ordered) {
+            return false;
+        }
+    };
+
     public static final ServingRules UNBOUNDED_FOLLOWER = new ServingRules() {
         @Override
         public long followerBytes(long plannedBytes) {

@@ -1,0 +1,147 @@
+package io.flotilla.sim.workloads;
+
+import io.flotilla.broker.replica.Replica;
+import io.flotilla.check.Partition;
+import io.flotilla.sim.cluster.Health;
+import io.flotilla.sim.world.SimClient;
+import io.flotilla.sim.world.SimWorld;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer of one partition with {@code client.rack}. While the partition keeps one healthy leader, two rules hold, whatever happens to
+ * the followers: the consumer gets each record within {@link #MAX_TRAIL_MS} of when the leader could serve it, and no follower sends it
+ * back more than {@link #MAX_RETURNS} times within {@link #FLAP_WINDOW_MS}.
+ */
+@NullMarked
+public final class RackConsumer implements Workload {
+    /** Covers the 2 s after which a follower counts as lagging, and then a fetch from a silent one that times out. */
+    private static final long MAX_TRAIL_MS = 6_000;
+
+    /** Once for a leader that it lost for a moment, and once for lagging. Then it must keep up for longer than the window. */
+    private static final int MAX_RETURNS = 2;
+
+    private static final long FLAP_WINDOW_MS = 9_000;
+    private static final long CHECK_MS = 100;
+
+    /** The leader could serve the offsets below {@code offset} at the virtual time {@code nanos}. */
+    private record Servable(long offset, long nanos) {}
+
+    /** A follower sent the consumer back at the virtual time {@code nanos}. */
+    private record Return(Replica follower, long nanos) {}
+
+    private final SimClient client;
+    private final Health health;
+    private final Partition partition;
+    private final PartitionReader reader;
+    private final RackRoute route;
+
+    /** What the consumer has yet to read, oldest first. Like {@link #returns}, it covers only the time under {@link #leader}. */
+    private final Deque<Servable> unread = new ArrayDeque<>();
+
+    /** Those of the last {@link #FLAP_WINDOW_MS}, oldest first. */
+    private final Deque<Return> returns = new ArrayDeque<>();
+
+    /** Null while the partition has no healthy leader. */
+    private Health.@Nullable Leader leader;
+
+    /** Takes over a reader that has not started. */
+    public RackConsumer(PartitionReader reader, String rack, Health health) {
+        this.client = reader.client();
+        this.health = health;
+        this.partition = reader.partition();
+        this.reader = reader;
+        this.route = new RackRoute(rack, this::sentBack);
+        reader.follow(route);
+    }
+
+    public Partition partition() {
+        return partition;
+    }
+
+    public String rack() {
+        return route.rack();
+    }
+
+    /** The broker that sent the latest records, or -1. */
+    public int source() {
+        return route.source();
+    }
+
+    @Override
+    public void start() {
+        client.after(0, () -> {
+            reader.start(0);
+            check();
+        });
+    }
+
+    private void check() {
+        client.after(CHECK_MS, this::check);
+        Health.Leader now = healthyLeader();
+        if (now == null || !now.equals(leader)) {
+            unread.clear();
+            returns.clear();
+        }
+        leader = now;
+        if (now != null) {
+            checkTrail(now);
+        }
+    }
+
+    private Health.@Nullable Leader healthyLeader() {
+        Health.Leader now = health.leader(partition);
+        return now != null && health.isReachable(now.broker(), client) && health.canCommit(now) ? now : null;
+    }
+
+    private void checkTrail(Health.Leader healthy) {
+        Replica replica = healthy.replica();
+        long now = client.world().now();
+        unread.add(new Servable(reader.readsCommitted() ? replica.lastStableOffset() : replica.highWatermark(), now));
+        unread.removeIf(servable -> servable.offset() <= reader.position());
+        Servable oldest = unread.peek();
+        if (oldest != null && now - oldest.nanos() > MAX_TRAIL_MS * SimWorld.MILLIS) {
+            fail("trails its healthy leader, broker %d, by %d ms: it is at offset %d of %d on broker %d (%s)"
+                    .formatted(
+                            healthy.broker().id(),
+                            MAX_TRAIL_MS,
+                            reader.position(),
+                            unread.getLast().offset(),
+                            route.broker(healthy.broker().id()),
+                            reader.trouble()));
+        }
+    }
+
+    /** A linearizable read does not count: a follower rightly refuses each one that the leader is slow to confirm. */
+    private void sentBack(int broker) {
+        client.world().note("broker " + broker + " sends " + client.name() + " back to the leader");
+        Replica follower = leader == null ? null : health.replicaOn(broker, leader);
+        if (follower == null || reader.readsCurrent()) {
+            return;
+        }
+        long now = client.world().now();
+        returns.add(new Return(follower, now));
+        returns.removeIf(earlier -> now - earlier.nanos() > FLAP_WINDOW_MS * SimWorld.MILLIS);
+        long count = returns.stream()
+                .filter(each -> each.follower().equals(follower))
+                .count();
+        if (count > MAX_RETURNS) {
+            fail("flaps: broker %d sent it back %d times within %d ms".formatted(broker, count, FLAP_WINDOW_MS));
+        }
+    }
+
+    private void fail(String finding) {
+        client.world().fail("%s of %s in %s %s".formatted(client.name(), partition, rack(), finding), null);
+    }
+
+    @Override
+    public void conclude() {}
+
+    /** The time limit applies throughout, so nothing is left for the end. */
+    @Override
+    public @Nullable String unfinished() {
+        return null;
+    }
+}
