@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FollowerReadSimulationTest {
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
     private static final long COUNT = Long.getLong("flotilla.sim.followerReads", 4);
+    private static final int SEEDS_TO_CATCH = 40;
 
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
@@ -31,5 +32,14 @@ class FollowerReadSimulationTest {
                                 + result.failure().getMessage()))
                 .isEmpty();
         assertThat(results).allMatch(result -> result.acknowledged() > 0);
+    }
+
+    @Test
+    void aLaggingFollowerThatKeepsItsConsumersIsCaught() {
+        WrongVariant wrong = WrongVariant.LAGGING_FOLLOWER_KEEPS_CONSUMERS;
+        boolean caught = LongStream.rangeClosed(1, SEEDS_TO_CATCH)
+                .mapToObj(seed -> FollowerReadSimulation.run(Seeds.options(seed), wrong.variant))
+                .anyMatch(result -> Seeds.report(result).contains(wrong.finding()));
+        assertThat(caught).as("caught in %d seeds", SEEDS_TO_CATCH).isTrue();
     }
 }
