@@ -373,7 +373,7 @@ final class GroupDriver {
         }
         full.reset();
         readReplicas.reset();
-        consumers.reset();
+        consumers.roleChanged(state.term());
         succession.roleChanged();
         snapshots.stop();
         listener.roleChanged(state.role(), state.leaderId(), state.term());

@@ -20,8 +20,10 @@ final class LocalConsumers {
     private final GroupListener listener;
     private final GroupHost host;
 
-    /** {@code NONE} unless this replica follows a leader. */
+    /** {@code NONE} unless this replica has followed the leader of {@link #term}. */
     private Consumers state = Consumers.NONE;
+
+    private int term;
 
     /** A commit has come since the last fetch, the first of them at {@link #unreadSinceNanos}. */
     private boolean unread;
@@ -68,9 +70,12 @@ final class LocalConsumers {
         }
     }
 
-    /** The role, the leader or the term has changed. */
-    void reset() {
-        setState(Consumers.NONE);
+    /** An order lasts for the term, also while a congested link hides the leader now and then. */
+    void roleChanged(int newTerm) {
+        if (newTerm != term) {
+            term = newTerm;
+            setState(Consumers.NONE);
+        }
     }
 
     private void setState(Consumers next) {

@@ -85,7 +85,7 @@ final class ReadReplicas {
         }
         if (follower.redirects != (consumers == Consumers.REDIRECTED)) {
             sendOrder(follower);
-        } else if (consumers == Consumers.NONE) {
+        } else if (consumers == Consumers.NONE && !follower.changing) {
             followers.remove(follower);
         }
     }
@@ -102,15 +102,26 @@ final class ReadReplicas {
     private boolean update(Follower follower) {
         if (qualifies(follower.node) != follower.redirects) {
             follower.changing = false;
-        } else if (!follower.changing) {
+            return false;
+        }
+        if (!follower.changing) {
             follower.changing = true;
             follower.changingSinceNanos = host.nanoTime();
-        } else if (host.nanoTime() - follower.changingSinceNanos >= (follower.redirects ? RETURN_NANOS : LEAVE_NANOS)) {
+        }
+        if (host.nanoTime() - follower.changingSinceNanos >= delayNanos(follower)) {
             follower.changing = false;
             follower.redirects = !follower.redirects;
             sendOrder(follower);
         }
         return follower.changing;
+    }
+
+    /** A follower that was unreachable has sent its consumers away already. On a congested link, it is soon reachable again. */
+    private long delayNanos(Follower follower) {
+        if (follower.redirects) {
+            return RETURN_NANOS;
+        }
+        return core.peersUp().contains(follower.node) ? LEAVE_NANOS : 0;
     }
 
     boolean isEmpty() {

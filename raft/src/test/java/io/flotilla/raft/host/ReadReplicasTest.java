@@ -135,15 +135,26 @@ class ReadReplicasTest extends ThreeBrokers {
     }
 
     @Test
-    void aFollowerThatWasAwayLearnsTheOrderFromItsFirstAcknowledgement() {
+    void aFollowerThatWasAwayForAMomentLearnsTheOrderFromItsFirstAcknowledgement() {
         fetchFrom(3);
         cluster.cutOff(3);
-        pass(ReadReplicas.LEAVE_NANOS + MARGIN_NANOS);
+        pass(TICK_NANOS);
         cluster.connectAll();
         pass(MARGIN_NANOS);
         assertThat(member(3).redirects).isTrue();
         pass(ReadReplicas.RETURN_NANOS);
         assertThat(member(3).redirects).isFalse();
+    }
+
+    @Test
+    void anOrderHoldsWhileTheFollowerHasLostItsLeader() {
+        fetchFrom(3);
+        member(3).storage.holdSyncs = true;
+        writeFor(ReadReplicas.MAX_LAG_NANOS + ReadReplicas.LEAVE_NANOS + MARGIN_NANOS);
+        cluster.cutOff(3);
+        pass(MARGIN_NANOS);
+        assertThat(member(3).leader).isEqualTo(RaftCore.NO_NODE);
+        assertThat(member(3).redirects).isTrue();
     }
 
     @Test
