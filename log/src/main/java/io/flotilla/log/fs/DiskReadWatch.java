@@ -1,64 +1,68 @@
 package io.flotilla.log.fs;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Asks Linux whether the calling thread has read from a disk since the watch began. A clock cannot tell, because read-ahead makes a fast
- * SSD look like the page cache. Takes four system calls; for one thread.
+ * Asks Linux how much the calling thread has read from disks. A clock cannot tell, because read-ahead makes a fast SSD look like the page
+ * cache. Each thread keeps its file of counters open, because opening it costs several times as much as reading it. Thread-safe.
  */
 @NullMarked
-final class DiskReadWatch implements Closeable {
+final class DiskReadWatch {
+    /** The system does not say, or the process is out of file handles. */
+    static final long UNKNOWN = -1;
+
     private static final Path COUNTERS = Path.of("/proc/thread-self/io");
     private static final boolean IS_AVAILABLE = Files.isReadable(COUNTERS);
+    private static final String LABEL = "read_bytes: ";
     private static final int MAX_TEXT_BYTES = 256;
 
-    /** Null without the counters, or while the process is out of file handles. */
-    private final @Nullable FileChannel counters = open();
+    /** The next thread that opens its file closes those of threads that have ended. */
+    private final Map<Thread, FileChannel> counters = new ConcurrentHashMap<>();
 
-    private final String before = readBytesLine();
-
-    /** False if the system does not say. */
-    boolean hasRead() {
-        return !readBytesLine().equals(before);
-    }
-
-    private static @Nullable FileChannel open() {
-        try {
-            return IS_AVAILABLE ? FileChannel.open(COUNTERS) : null;
-        } catch (IOException e) {
-            return null;
-        }
-    }
-
-    /** Empty on failure, which must not pass for a failure of the watched file. */
-    private String readBytesLine() {
-        if (counters == null) {
-            return "";
+    /** Returns the bytes since the thread began, or {@link #UNKNOWN}. Takes one system call. */
+    long bytesRead() {
+        if (!IS_AVAILABLE) {
+            return UNKNOWN;
         }
         ByteBuffer bytes = ByteBuffer.allocate(MAX_TEXT_BYTES);
         try {
-            counters.read(bytes, 0);
+            countersOf(Thread.currentThread()).read(bytes, 0);
         } catch (IOException e) {
-            return "";
+            // This must not pass for a failure of the watched file.
+            return UNKNOWN;
         }
-        String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
-        int start = text.indexOf("read_bytes:");
+        String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.ISO_8859_1);
+        int start = text.indexOf(LABEL);
         int end = text.indexOf('\n', start);
-        return start < 0 || end < 0 ? "" : text.substring(start, end);
+        return start < 0 || end < 0 ? UNKNOWN : Long.parseLong(text, start + LABEL.length(), end, 10);
     }
 
-    @Override
-    public void close() throws IOException {
-        if (counters != null) {
-            counters.close();
+    private FileChannel countersOf(Thread thread) throws IOException {
+        FileChannel file = counters.get(thread);
+        // An interrupt closes a channel.
+        if (file == null || !file.isOpen()) {
+            closeUnused();
+            file = FileChannel.open(COUNTERS);
+            counters.put(thread, file);
+        }
+        return file;
+    }
+
+    private void closeUnused() throws IOException {
+        for (Thread thread : List.copyOf(counters.keySet())) {
+            FileChannel unused = thread.isAlive() ? null : counters.remove(thread);
+            if (unused != null) {
+                unused.close();
+            }
         }
     }
 }

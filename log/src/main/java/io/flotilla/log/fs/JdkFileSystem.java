@@ -44,6 +44,7 @@ public final class JdkFileSystem implements FileSystem {
     private static final long UNKNOWN = -1;
     private static final long NEARLY_FULL_BYTES = 4 << 20;
     private static final AtomicBoolean WARNED_OF_WINDOWS = new AtomicBoolean();
+    private static final DiskReadWatch DISK_READS = new DiskReadWatch();
 
     private final AtomicLong reportedNanos = new AtomicLong(System.nanoTime() - REPORT_NANOS);
 
@@ -335,9 +336,8 @@ public final class JdkFileSystem implements FileSystem {
             if (nowhere == null) {
                 return false;
             }
-            try (DiskReadWatch disk = new DiskReadWatch()) {
-                return loadsSlowly(position, count) || disk.hasRead();
-            }
+            long before = DISK_READS.bytesRead();
+            return loadsSlowly(position, count) || DISK_READS.bytesRead() != before;
         }
 
         /** Also notices a wait for another thread's read, and works on every system. */

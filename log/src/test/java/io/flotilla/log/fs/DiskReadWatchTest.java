@@ -3,7 +3,9 @@ package io.flotilla.log.fs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -13,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskReadWatchTest {
     private static final int BYTES = 16 << 10;
+    private static final int THREADS = 100;
 
+    private final DiskReadWatch watch = new DiskReadWatch();
     private Path file;
 
     /** The file stays unsynced, so it cannot leave the page cache by itself. */
@@ -41,15 +45,38 @@ class DiskReadWatchTest {
         }
     }
 
+    @Test
+    void threadsThatEndLeaveNoFilesOpen() throws Exception {
+        assumeTrue(watch.bytesRead() != DiskReadWatch.UNKNOWN, "needs Linux's I/O accounting");
+        var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        long before = system.getOpenFileDescriptorCount();
+        for (int i = 0; i < THREADS; i++) {
+            Thread thread = new Thread(watch::bytesRead);
+            thread.start();
+            thread.join();
+        }
+
+        assertThat(system.getOpenFileDescriptorCount() - before).isLessThan(THREADS / 2);
+    }
+
+    @Test
+    void anInterruptDoesNotEndTheWatch() {
+        assumeTrue(watch.bytesRead() != DiskReadWatch.UNKNOWN, "needs Linux's I/O accounting");
+        Thread.currentThread().interrupt();
+        watch.bytesRead();
+        assertThat(Thread.interrupted()).isTrue();
+
+        assertThat(watch.bytesRead()).isNotNegative();
+    }
+
     private void evict() throws Exception {
         Process dd = new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0").start();
         assumeTrue(dd.waitFor() == 0, "needs GNU dd");
     }
 
     private boolean readsFromDisk() throws IOException {
-        try (DiskReadWatch watch = new DiskReadWatch()) {
-            assertThat(Files.readAllBytes(file)).hasSize(BYTES);
-            return watch.hasRead();
-        }
+        long before = watch.bytesRead();
+        assertThat(Files.readAllBytes(file)).hasSize(BYTES);
+        return watch.bytesRead() != before;
     }
 }
