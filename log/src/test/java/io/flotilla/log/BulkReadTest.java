@@ -179,9 +179,38 @@ class BulkReadTest extends CompactedLog {
         }
     }
 
+    /** A ratchet. Small batches are read once and in bulk; of large ones, only the headers. */
+    @ParameterizedTest
+    @CsvSource({"1000, 9, 1024", "5000, 9, 1024", "10000, 9, 1024", "16000, 66, 12"})
+    void callsAndBytesOfACachedMebibyte(int valueBytes, int maxReads, int maxKibibytes) {
+        int batches = 3_000_000 / valueBytes;
+        append(batches, valueBytes);
+        commit();
+        long next = fixture.log.offsetAfter(read(0, batches, 1 << 20).lastIndex());
+        disk.reads = 0;
+        disk.bytesRead = 0;
+
+        var sent = (ReadResult.Batches) fixture.await(fixture.log.fetchToSend(next, batches, 1 << 20, true));
+
+        assertThat(sent.bytes().readableBytes()).isGreaterThan(1_000_000);
+        sent.bytes().release();
+        assertThat(disk.reads).isLessThanOrEqualTo(maxReads);
+        assertThat(disk.bytesRead >> 10).isLessThanOrEqualTo(maxKibibytes);
+    }
+
     /** In the offset, the length and the term, which no CRC covers. A consumer would skip the records after a raised offset. */
     @ParameterizedTest
-    @CsvSource({"1000, 5", "1000, 11", "1000, 15", "10000, 5", "10000, 11", "10000, 15"})
+    @CsvSource({
+        "1000, 5",
+        "1000, 11",
+        "1000, 15",
+        "10000, 5",
+        "10000, 11",
+        "10000, 15",
+        "20000, 5",
+        "20000, 11",
+        "20000, 15"
+    })
     void aCorruptHeaderInThePageCacheIsNeverSent(int valueBytes, int flippedByte) throws IOException {
         int size = append(200, valueBytes);
         commit();

@@ -98,7 +98,7 @@ final class BulkFetchRatchetTest {
 
     /** The check copies the records once, and so does TLS. */
     @ParameterizedTest
-    @CsvSource({"false, false, 16, 1036", "true, false, 18, 2060", "false, true, 16, 1036", "true, true, 18, 2060"})
+    @CsvSource({"false, false, 14, 1028", "true, false, 16, 2052", "false, true, 14, 1028", "true, true, 16, 2052"})
     void callsOnFilesAndBytesCopied(boolean tls, boolean cold, long maxCalls, long maxKibibytes) throws IOException {
         files.cold = cold;
         long calls = Long.MAX_VALUE;
@@ -155,8 +155,8 @@ final class BulkFetchRatchetTest {
 
     /** Counts the system calls on the files that fetches read. The test says whether their pages are cached, not the time that a call takes. */
     private static final class CountedReads extends WrappedFileSystem {
-        /** One sendfile, and four calls on the thread's count of disk reads. */
-        private static final int CALLS_PER_PREFETCH = 5;
+        /** One sendfile, and two reads of the thread's count of disk reads. */
+        private static final int CALLS_PER_PREFETCH = 3;
 
         final AtomicLong calls = new AtomicLong();
         final AtomicLong bytes = new AtomicLong();

@@ -6,7 +6,7 @@ import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.Places;
 import io.flotilla.log.segment.Selection;
 import io.flotilla.wire.record.BatchCursor;
-import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -51,7 +51,7 @@ public final class BatchSelection {
         int runStart = -1;
         long next = index;
         while (!complete && cursor.next() == BatchCursor.Step.BATCH) {
-            RecordBatch batch = cursor.batch();
+            BatchHeader batch = BatchHeader.of(cursor.batch());
             long last = Selection.lastIndexOf(batch, next);
             // The first one even before it is asked where it ends: if that were wrong, nothing would be found, for
             // ever.
@@ -85,12 +85,12 @@ public final class BatchSelection {
         return cursor.position();
     }
 
-    private String damageOf(RecordBatch batch) {
+    private String damageOf(BatchHeader batch) {
         if (places == null) {
             return null;
         }
         String problem = places.problemOf(batch);
-        return problem != null || batch.isCrcValid() ? problem : "CRC mismatch";
+        return problem != null || cursor.batch().isCrcValid() ? problem : "CRC mismatch";
     }
 
     private void addRun(ByteBuf buffer, int start, int end) {

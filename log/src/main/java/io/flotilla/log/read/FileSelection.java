@@ -7,9 +7,7 @@ import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.Places;
 import io.flotilla.log.segment.Selection;
-import io.flotilla.wire.record.RecordBatch;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.flotilla.wire.record.BatchHeader;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -18,13 +16,14 @@ import java.util.Arrays;
  * scattered or corrupt: a {@link CopiedRead} then serves them, or reports the corruption. Blocking; used once.
  */
 final class FileSelection {
-    /** A check reads the file in pieces that stay in the processor's cache. */
-    private static final int CHECK_BUFFER_BYTES = 128 << 10;
+    /** Below this size, a system call for each header costs more than copying the records between them. */
+    private static final int MIN_SKIPPED_BATCH_BYTES = 12 << 10;
 
     private final FileHandle file;
     private final FileRange range;
     private final Selection selection;
     private final LogReader.Request request;
+    private final BatchHeaders headers;
     private final Places places;
     private final long start;
     /** The position after the last batch passed. */
@@ -35,32 +34,29 @@ final class FileSelection {
     private int count;
     private boolean evicted;
 
-    /** @param start the position of the batch that holds what is wanted, at which {@code places} stands */
-    FileSelection(FileHandle file, FileRange range, LogReader.Request request, long start, Places places) {
+    /** {@code headers} and {@code places} stand at the batch that holds what is wanted. */
+    FileSelection(FileHandle file, FileRange range, LogReader.Request request, BatchHeaders headers, Places places) {
         this.file = file;
         this.range = range;
         this.request = request;
         this.selection = request.selection();
         this.places = places;
-        this.start = start;
+        this.headers = headers;
+        this.start = headers.position();
         this.end = start;
     }
 
     /**
      * Takes batches whose CRCs need no check. It checks every header, because a consumer cannot detect a corrupt offset.
      *
-     * @param headers stands at the first batch
      * @param cachedEnd how far the file is known to be in the page cache
      * @return null also if the batches were not all cached
      */
-    FileRead takeChecked(BatchHeaders headers, long cachedEnd) throws IOException {
-        long checkedEnd = Math.min(request.checked().endFrom(start), range.end());
-        do {
-            if (places.problemOf(headers.batch()) != null) {
-                return null;
-            }
-        } while (end + headers.batch().sizeInBytes() <= checkedEnd && take(headers.batch()) && headers.next());
-        if (!isWorthSending(headers)) {
+    FileRead takeChecked(long cachedEnd) throws IOException {
+        if (headers.header().sizeInBytes() < MIN_SKIPPED_BATCH_BYTES) {
+            headers.readInBulkTo(cachedEnd);
+        }
+        if (!walk(request.checked().endFrom(start), false)) {
             return null;
         }
         evicted = end > cachedEnd && file.prefetch(cachedEnd, end - cachedEnd);
@@ -78,29 +74,30 @@ final class FileSelection {
      * @param expectedEnd the position up to which it will probably read
      * @param fromDisk whether the caller has waited for the disk
      */
-    FileRead checkAndTake(ByteBufAllocator allocator, long expectedEnd, boolean fromDisk) throws IOException {
-        ByteBuf buffer = allocator.directBuffer((int) Math.min(CHECK_BUFFER_BYTES, expectedEnd - start));
-        try {
-            BatchHeaders headers = new BatchHeaders(file, start, range.end(), buffer, expectedEnd);
-            while (headers.next()) {
-                if (places.problemOf(headers.batch()) != null) {
-                    return null;
-                }
-                if (!take(headers.batch())) {
-                    break;
-                }
-                if (!headers.isCrcValid()) {
-                    return null;
-                }
+    FileRead checkAndTake(long expectedEnd, boolean fromDisk) throws IOException {
+        headers.readInBulkTo(expectedEnd);
+        return walk(range.end(), true) ? result(fromDisk, true) : null;
+    }
+
+    /** Takes batches that end at or before a position; false if it gives up. */
+    private boolean walk(long maxEnd, boolean checksCrcs) throws IOException {
+        do {
+            BatchHeader batch = headers.header();
+            if (places.problemOf(batch) != null) {
+                return false;
             }
-            return isWorthSending(headers) ? result(fromDisk, true) : null;
-        } finally {
-            buffer.release();
-        }
+            if (end + batch.sizeInBytes() > maxEnd || !take(batch)) {
+                break;
+            }
+            if (checksCrcs && !headers.isCrcValid()) {
+                return false;
+            }
+        } while (headers.next());
+        return headers.problem() == null && !isFragmented() && selection.bytes() >= LogReader.LEAST_SENT_BYTES;
     }
 
     /** Passes the next batch; false if the walk ends before it. */
-    private boolean take(RecordBatch batch) {
+    private boolean take(BatchHeader batch) {
         long last = Selection.lastIndexOf(batch, places.index());
         if (isFragmented() || selection.endsBefore(batch, last)) {
             return false;
@@ -118,10 +115,6 @@ final class FileSelection {
 
     private boolean isFragmented() {
         return LogReader.isFragmented(count, selection.bytes());
-    }
-
-    private boolean isWorthSending(BatchHeaders headers) {
-        return headers.problem() == null && !isFragmented() && selection.bytes() >= LogReader.LEAST_SENT_BYTES;
     }
 
     private FileRead result(boolean fromDisk, boolean crcChecked) {

@@ -11,7 +11,8 @@ import io.flotilla.log.segment.BatchHeaders;
 import io.flotilla.log.segment.FileRange;
 import io.flotilla.log.segment.Places;
 import io.flotilla.log.segment.Selection;
-import io.flotilla.wire.record.RecordBatch;
+import io.flotilla.wire.record.BatchHeader;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.util.List;
@@ -31,8 +32,11 @@ public final class LogReader {
     private static final long UNKNOWN_OFFSET = -1;
     private static final int MAX_SMALL_PARTS = 16;
 
-    /** Reading the headers of smaller batches copies all their bytes, in more system calls than a CRC check takes. */
-    private static final int MIN_WALKED_BATCH_BYTES = 4 << 10;
+    /** Smaller batches get a CRC check at every read, which copies their bytes anyway to reach the headers. */
+    private static final int MIN_TRUSTED_BATCH_BYTES = 4 << 10;
+
+    /** A walk reads the file in pieces that stay in the processor's cache. */
+    private static final int WALK_BUFFER_BYTES = 128 << 10;
 
     private final FileSystem files;
     private final PatchedFiles patched;
@@ -75,7 +79,7 @@ public final class LogReader {
         }
 
         /** The most bytes that a read takes if it starts with this batch. */
-        int expectedBytes(RecordBatch first) {
+        int expectedBytes(BatchHeader first) {
             if (first.sizeInBytes() <= maxBytes) {
                 return maxBytes;
             }
@@ -140,30 +144,42 @@ public final class LogReader {
         long start = range.start() == FileRange.UNKNOWN
                 ? lookup.positionBefore(file, range, request.offset())
                 : range.start();
+        long bytes = range.end() - start;
+        boolean maySend = request.fromFile() && bytes >= LEAST_SENT_BYTES;
+        ByteBuf buffer =
+                allocator.directBuffer(maySend ? (int) Math.min(WALK_BUFFER_BYTES, bytes) : BatchHeaders.CHUNK_BYTES);
+        try {
+            return readFrom(start, file, range, maySend ? request : request.copying(), buffer);
+        } finally {
+            buffer.release();
+        }
+    }
+
+    private FileRead readFrom(long start, FileHandle file, FileRange range, Request request, ByteBuf buffer)
+            throws IOException {
         // An earlier check holds only for pages that stayed cached. Ask first: reading the headers would bring the
         // others back.
-        boolean maySend = request.fromFile() && range.end() - start >= LEAST_SENT_BYTES;
-        long cachedEnd = maySend ? Math.min(range.end(), start + Math.max(0, request.maxBytes())) : start;
+        long cachedEnd = request.fromFile() ? Math.min(range.end(), start + Math.max(0, request.maxBytes())) : start;
         boolean fromDisk = cachedEnd > start && file.prefetch(start, cachedEnd - start);
-        BatchHeaders headers = new BatchHeaders(file, start, range.end());
+        BatchHeaders headers = new BatchHeaders(file, start, range.end(), buffer);
         if (!find(headers, request, start == 0 ? range.baseOffset() : UNKNOWN_OFFSET)) {
             return FileRead.damaged(range, headers.position(), problem(headers, request));
         }
-        RecordBatch batch = headers.batch();
+        BatchHeader batch = headers.header();
         long position = headers.position();
         long offset = batch.baseOffset();
         long index = batch.isRaftEntry() ? request.fromIndex() : request.fromIndex() - (request.offset() - offset);
         Places first = new Places(index, offset, request.terms());
         long length = Math.min(request.expectedBytes(batch), range.end() - position);
-        if (maySend && length >= LEAST_SENT_BYTES) {
-            FileSelection selection = new FileSelection(file, range, request, position, first);
+        if (request.fromFile() && length >= LEAST_SENT_BYTES) {
+            FileSelection selection = new FileSelection(file, range, request, headers, first);
             FileRead sent;
             boolean checked = !fromDisk && request.checked().endFrom(position) - position >= LEAST_SENT_BYTES;
-            if (checked && batch.sizeInBytes() >= MIN_WALKED_BATCH_BYTES) {
-                sent = selection.takeChecked(headers, cachedEnd);
+            if (checked && batch.sizeInBytes() >= MIN_TRUSTED_BATCH_BYTES) {
+                sent = selection.takeChecked(cachedEnd);
                 fromDisk = selection.wasEvicted();
             } else {
-                sent = selection.checkAndTake(allocator, position + length, fromDisk);
+                sent = selection.checkAndTake(position + length, fromDisk);
             }
             if (sent != null) {
                 return sent;
@@ -177,7 +193,7 @@ public final class LogReader {
         int raftEntries = request.raftEntriesBefore();
         long expected = firstOffset;
         while (headers.next()) {
-            RecordBatch batch = headers.batch();
+            BatchHeader batch = headers.header();
             if (expected != UNKNOWN_OFFSET && batch.baseOffset() != expected) {
                 return false;
             }

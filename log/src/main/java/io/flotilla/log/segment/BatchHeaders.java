@@ -1,6 +1,7 @@
 package io.flotilla.log.segment;
 
 import io.flotilla.log.fs.FileHandle;
+import io.flotilla.wire.record.BatchHeader;
 import io.flotilla.wire.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -13,15 +14,17 @@ import java.util.zip.CRC32C;
  * and its CRC only on request. Blocking; not thread-safe.
  */
 public final class BatchHeaders {
-    private static final int CHUNK_BYTES = 8 << 10;
+    /** How much a walk reads at a time, unless it {@linkplain #readInBulkTo reads in bulk}. */
+    public static final int CHUNK_BYTES = 8 << 10;
 
     private final FileHandle file;
     private final long end;
-    private final long bulkEnd;
     private final ByteBuffer chunk;
     private final ByteBuf view;
     private final CRC32C crc = new CRC32C();
     private final RecordBatch batch = new RecordBatch();
+    private BatchHeader header;
+    private long bulkEnd;
     private long chunkStart;
     private int chunkLength;
     private long position = -1;
@@ -33,22 +36,21 @@ public final class BatchHeaders {
 
     /** Walks from a batch's position up to the end of the range. */
     public BatchHeaders(FileHandle file, long start, long end) {
-        this(file, start, end, Unpooled.wrappedBuffer(new byte[CHUNK_BYTES]), start);
+        this(file, start, end, Unpooled.wrappedBuffer(new byte[CHUNK_BYTES]));
     }
 
-    /**
-     * A walk that will check CRCs.
-     *
-     * @param buffer takes what is read, and stays the caller's; it must hold a header at least
-     * @param bulkEnd up to this position, each read fills the buffer
-     */
-    public BatchHeaders(FileHandle file, long start, long end, ByteBuf buffer, long bulkEnd) {
+    /** @param buffer takes what is read, and stays the caller's; it must hold a header at least */
+    public BatchHeaders(FileHandle file, long start, long end, ByteBuf buffer) {
         this.file = file;
         this.next = start;
         this.end = end;
-        this.bulkEnd = bulkEnd;
         this.view = buffer;
         this.chunk = buffer.nioBuffer(0, buffer.capacity());
+    }
+
+    /** Makes each later read fill the buffer, up to a position in the file. */
+    public void readInBulkTo(long bulkEnd) {
+        this.bulkEnd = bulkEnd;
     }
 
     /** Moves to the next header; false at the end of the range, or where there is no batch ({@link #problem}). */
@@ -69,9 +71,11 @@ public final class BatchHeaders {
                 return false;
             }
         }
-        batch.wrap(view, (int) (position - chunkStart));
-        size = batch.sizeInBytes();
-        if (batch.magic() != RecordBatch.MAGIC_V2 || size < RecordBatch.HEADER_BYTES || size > end - position) {
+        int index = (int) (position - chunkStart);
+        batch.wrap(view, index);
+        header = BatchHeader.read(chunk.clear(), index);
+        size = header.sizeInBytes();
+        if (header.magic() != RecordBatch.MAGIC_V2 || size < RecordBatch.HEADER_BYTES || size > end - position) {
             problem = "no batch begins here";
             return false;
         }
@@ -79,9 +83,8 @@ public final class BatchHeaders {
         return true;
     }
 
-    /** Reads the rest of the batch found, and checks its CRC. That may overwrite its {@linkplain #batch header}. */
+    /** Reads the rest of the batch found, and checks its CRC. That may overwrite what {@link #batch} views. */
     public boolean isCrcValid() throws IOException {
-        long stored = batch.crc();
         crc.reset();
         long at = position + RecordBatch.CRC_START;
         while (at < next) {
@@ -92,7 +95,7 @@ public final class BatchHeaders {
             crc.update(chunk.limit(to).position((int) (at - chunkStart)));
             at = chunkStart + to;
         }
-        return crc.getValue() == stored;
+        return crc.getValue() == header.crc();
     }
 
     private int read(long from, long wantedBytes) throws IOException {
@@ -105,6 +108,11 @@ public final class BatchHeaders {
     /** The header found; only the header can be read. The same object every time. */
     public RecordBatch batch() {
         return batch;
+    }
+
+    /** The header found, decoded. */
+    public BatchHeader header() {
+        return header;
     }
 
     /** Where the header found begins, or where the walk stopped. */

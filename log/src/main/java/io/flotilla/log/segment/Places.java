@@ -1,6 +1,7 @@
 package io.flotilla.log.segment;
 
 import io.flotilla.log.index.TermStart;
+import io.flotilla.wire.record.BatchHeader;
 import io.flotilla.wire.record.RecordBatch;
 import java.util.List;
 
@@ -31,6 +32,11 @@ public final class Places {
 
     /** What is wrong with a batch at the place that is reached, or null. */
     public String problemOf(RecordBatch batch) {
+        return problemOf(BatchHeader.of(batch));
+    }
+
+    /** See {@link #problemOf(RecordBatch)}. */
+    public String problemOf(BatchHeader batch) {
         if (batch.baseOffset() != offset) {
             return "base offset " + batch.baseOffset() + " where " + offset + " belongs";
         }
@@ -45,6 +51,11 @@ public final class Places {
 
     /** Goes on to the place after a batch. */
     public void pass(RecordBatch batch) {
+        pass(BatchHeader.of(batch));
+    }
+
+    /** See {@link #pass(RecordBatch)}. */
+    public void pass(BatchHeader batch) {
         index = Selection.lastIndexOf(batch, index) + 1;
         offset = batch.nextOffset();
     }

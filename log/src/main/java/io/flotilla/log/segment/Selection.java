@@ -1,5 +1,6 @@
 package io.flotilla.log.segment;
 
+import io.flotilla.wire.record.BatchHeader;
 import io.flotilla.wire.record.RecordBatch;
 
 /**
@@ -48,8 +49,13 @@ public final class Selection {
     }
 
     /** Index of the last record of a batch, or of a Raft entry, that begins at an index. */
-    public static long lastIndexOf(RecordBatch batch, long index) {
+    public static long lastIndexOf(BatchHeader batch, long index) {
         return batch.isRaftEntry() ? index : index + batch.offsetCount() - 1;
+    }
+
+    /** See {@link #lastIndexOf(BatchHeader, long)}. */
+    public static long lastIndexOf(RecordBatch batch, long index) {
+        return lastIndexOf(BatchHeader.of(batch), index);
     }
 
     /** Whether a batch that ends at an index lies before what is wanted. */
@@ -58,7 +64,7 @@ public final class Selection {
     }
 
     /** Whether nothing more is wanted, from the batch on that ends at an index. */
-    public boolean endsBefore(RecordBatch batch, long last) {
+    public boolean endsBefore(BatchHeader batch, long last) {
         if (last > lastIndex) {
             return true;
         }
@@ -66,12 +72,12 @@ public final class Selection {
         return full;
     }
 
-    private boolean fits(RecordBatch batch) {
+    private boolean fits(BatchHeader batch) {
         return bytes + (long) batch.sizeInBytes() <= maxBytes || atLeastOne && bytes == 0;
     }
 
     /** Whether a batch that ends at an index is to be taken, not stepped around. */
-    public boolean isWanted(RecordBatch batch, long last) {
+    public boolean isWanted(BatchHeader batch, long last) {
         return switch (content) {
             case ENTRIES -> true;
             case BATCHES -> !batch.isRaftEntry();
@@ -80,7 +86,7 @@ public final class Selection {
     }
 
     /** Passes a batch, taken or stepped around. */
-    public void pass(RecordBatch batch, long first, long last) {
+    public void pass(BatchHeader batch, long first, long last) {
         if (isWanted(batch, last)) {
             firstIndex = bytes == 0 ? first : firstIndex;
             bytes += batch.sizeInBytes();

@@ -178,7 +178,11 @@ public final class RecordBatch {
      * transactional bit and without a producer id, which no transaction marker is.
      */
     public boolean isRaftEntry() {
-        return (attributes() & (CONTROL_BIT | TRANSACTIONAL_BIT)) == CONTROL_BIT && producerId() == NO_PRODUCER_ID;
+        return isControlOutsideTransaction(attributes()) && producerId() == NO_PRODUCER_ID;
+    }
+
+    static boolean isControlOutsideTransaction(short attributes) {
+        return (attributes & (CONTROL_BIT | TRANSACTIONAL_BIT)) == CONTROL_BIT;
     }
 
     /** Offset of the last record, relative to {@link #baseOffset}. */
