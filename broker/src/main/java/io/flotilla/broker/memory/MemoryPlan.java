@@ -18,7 +18,7 @@ public final class MemoryPlan {
     private static final long MAX_REQUEST_BYTES = 256L << 20;
 
     /** What the JVM and an idle broker hold outside all pools. */
-    private static final long BASE_HEAP_BYTES = 16L << 20;
+    private static final long BASE_HEAP_BYTES = 24L << 20;
 
     /** Garbage and running requests need at least the heap divided by this. */
     private static final int MIN_HEADROOM_DIVISOR = 6;
@@ -56,9 +56,17 @@ public final class MemoryPlan {
         return new MemoryPlan(1L << 30, 1L << 30, nanoTime);
     }
 
-    /** Returns what the pools of a heap of this size may hold together. */
-    public static long pooledHeapBytes(long heapBytes) {
-        return heapBytes / Pool.SCALE_MIB * (Pool.SCALE_MIB - Area.HEAP.headroomMib);
+    /**
+     * Returns what replicas may take of a heap of this size beside its stored state. They cannot give memory back, so they leave some for
+     * producers and sessions.
+     */
+    public static long replicaHeapBytes(long heapBytes, long storedBytes) {
+        long guaranteed = heapBytes / Pool.SCALE_MIB * Pool.REPLICAS.guaranteedMib;
+        return Math.max(guaranteed, maxUsedBytes(heapBytes) - 2 * guaranteed - storedBytes);
+    }
+
+    private static long maxUsedBytes(long heapBytes) {
+        return heapBytes - heapBytes / MIN_HEADROOM_DIVISOR - BASE_HEAP_BYTES;
     }
 
     public static long jvmHeapBytes() {
@@ -95,7 +103,7 @@ public final class MemoryPlan {
      * guarantees and part of the headroom, so whoever takes it must be able to give it back.
      */
     public long unusedHeapBytes() {
-        return heapBytes - heapBytes / MIN_HEADROOM_DIVISOR - BASE_HEAP_BYTES - usedBytes(Area.HEAP);
+        return maxUsedBytes(heapBytes) - usedBytes(Area.HEAP);
     }
 
     /** Returns one line for the log, with each pool's guaranteed size and maximum. */

@@ -203,20 +203,20 @@ class MetadataBudgetTest {
 
     @Test
     void aBrokerGetsNoMoreReplicasThanItsHeapHoldsBesideTheMetadata() {
-        register(0, 32 * MIB);
+        register(0, 64 * MIB);
         IntFunction<String> create = i -> create("sales." + i, "retention.ms", "1");
         assertThat(fill(create)).contains("Broker 0", "cluster.max.partitions");
         assertThat(controller.image().topics()).hasSizeBetween(1_900, 2_100);
         assertThat(create("__consumer_offsets", "segment.ms", "100000")).isNull();
 
         controller = start(Map.of("cluster.max.partitions", "3000"));
-        register(0, 32 * MIB);
+        register(0, 64 * MIB);
         assertThat(fill(create)).contains("cluster.max.partitions=3000");
     }
 
     @Test
     void replicasLeaveTheHeapThatGroupsHold() {
-        register(0, 32 * MIB);
+        register(0, 64 * MIB);
         memory.pool(Pool.GROUPS).add(13 * MIB);
 
         assertThat(fill(i -> create("sales." + i, "retention.ms", "1"))).contains("Delete topics or groups");

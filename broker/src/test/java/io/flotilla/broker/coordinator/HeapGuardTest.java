@@ -75,7 +75,7 @@ class HeapGuardTest {
 
     @Test
     void stateWithinItsGuaranteeLoadsOnAFullHeap() {
-        takeOver(40, 400);
+        takeOver(30, 400);
 
         assertThat(read()).isCompletedWithValue("served");
     }
@@ -92,7 +92,7 @@ class HeapGuardTest {
 
     @Test
     void statePastItsLimitGivesWayWhenOtherPoolsClaimTheirMemory() {
-        takeOver(405, 0);
+        takeOver(397, 0);
         plan.pool(Pool.FETCHES).add(16 * MIB);
         loop.advance(5_000);
         assertThat(read()).isCompletedWithValue("served");
@@ -118,7 +118,7 @@ class HeapGuardTest {
     @Test
     void aFullHeapRefusesNewIdsFirstAndThenGrowthDespiteTheGuarantee() {
         HeapAccount account = new HeapAccount(memory);
-        plan.pool(Pool.REPLICAS).add(440 * MIB);
+        plan.pool(Pool.REPLICAS).add(432 * MIB);
         account.require("new", MIB, true);
 
         plan.pool(Pool.REPLICAS).add(5 * MIB);

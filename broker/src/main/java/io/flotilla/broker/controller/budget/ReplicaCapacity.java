@@ -52,7 +52,7 @@ public final class ReplicaCapacity {
         if (heapBytes.isEmpty()) {
             return;
         }
-        long capacity = Math.max(0, MemoryPlan.pooledHeapBytes(heapBytes.getAsLong()) - storedBytes) / REPLICA_BYTES;
+        long capacity = MemoryPlan.replicaHeapBytes(heapBytes.getAsLong(), storedBytes) / REPLICA_BYTES;
         if (replicas > capacity) {
             throw new Refusal(
                     ErrorCode.POLICY_VIOLATION,
