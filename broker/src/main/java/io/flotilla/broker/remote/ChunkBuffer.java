@@ -1,5 +1,6 @@
 package io.flotilla.broker.remote;
 
+import java.util.function.LongSupplier;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.memory.MemoryPool;
@@ -39,7 +40,10 @@ final class ChunkBuffer {
 
     private record Reservation(int bytes, CompletableFuture<Void> granted) {}
 
-    private final long capacity;
+    /** A full heap leaves the buffer its limit divided by this. */
+    private static final int MIN_CAPACITY_DIVISOR = 8;
+
+    private final LongSupplier unusedHeapBytes;
     private final EventLoop loop;
     private final Clock clock;
     private final Map<Chunk, Entry> entries = new ConcurrentHashMap<>();
@@ -58,9 +62,10 @@ final class ChunkBuffer {
     private long passedBytes;
     private boolean ticking;
 
-    ChunkBuffer(MemoryPool memory, EventLoop loop, Clock clock) {
+    /** @param unusedHeapBytes how far the buffer may grow before the heap is full */
+    ChunkBuffer(MemoryPool memory, LongSupplier unusedHeapBytes, EventLoop loop, Clock clock) {
         this.memory = memory;
-        this.capacity = memory.limitBytes();
+        this.unusedHeapBytes = unusedHeapBytes;
         this.loop = loop;
         this.clock = clock;
     }
@@ -83,7 +88,13 @@ final class ChunkBuffer {
      */
     boolean hasRoomToReadAhead(long bytes, boolean displacing) {
         long needed = usedBytes() - passedBytes - (displacing ? abandonedBytes() : 0);
-        return waiting.isEmpty() && needed + bytes <= capacity / 2;
+        return waiting.isEmpty() && needed + bytes <= capacity() / 2;
+    }
+
+    private long capacity() {
+        long limit = memory.limitBytes();
+        long growth = Math.min(limit - usedBytes(), unusedHeapBytes.getAsLong());
+        return Math.max(limit / MIN_CAPACITY_DIVISOR, usedBytes() + growth);
     }
 
     /** Without the chunks that are passed. */
@@ -142,7 +153,7 @@ final class ChunkBuffer {
     }
 
     private boolean makeRoom(int bytes) {
-        while (usedBytes() > 0 && usedBytes() + bytes > capacity) {
+        while (usedBytes() > 0 && usedBytes() + bytes > capacity()) {
             if (!passed.isEmpty()) {
                 remove(passed.iterator().next());
             } else if (!removeOldestIfUnusedFor(ABANDONED_NANOS)) {

@@ -43,7 +43,9 @@ public final class RemoteReads {
 
     private RemoteReads(ObjectStore store, BrokerConfig config, Environment environment, RemoteReadMetrics metrics) {
         Scheduler scheduler = environment.scheduler();
-        long bufferBytes = config.get(RemoteStorageProperties.READ_BUFFER_BYTES);
+        MemoryPool memory = environment.memory().pool(Pool.REMOTE_READS);
+        boolean isConfigured = config.explicit(RemoteStorageProperties.READ_BUFFER_BYTES) != null;
+        long bufferBytes = Math.min(config.get(RemoteStorageProperties.READ_BUFFER_BYTES), isConfigured ? Long.MAX_VALUE : memory.maxBytes());
         this.loop = scheduler.loop(scheduler.loops() - 1);
         this.allocator = environment.allocator();
         this.metrics = metrics;
@@ -51,9 +53,8 @@ public final class RemoteReads {
         this.chunkBytes = (int) Math.min(MAX_CHUNK_BYTES, bufferBytes / MIN_CHUNKS_IN_BUFFER);
         ObjectReader reader = new ObjectReader(store);
         this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
-        MemoryPool memory = environment.memory().pool(Pool.REMOTE_READS);
         memory.setLimit(bufferBytes);
-        this.buffer = new ChunkBuffer(memory, loop, environment.clock());
+        this.buffer = new ChunkBuffer(memory, isConfigured ? () -> Long.MAX_VALUE : environment.memory()::unusedHeapBytes, loop, environment.clock());
         this.health = new StoreHealth(environment.clock());
         this.downloads = new Downloads(
                 scheduler.pool("remote-read", Connections.threadsFor(threads)),
