@@ -45,7 +45,9 @@ public final class RemoteReads {
         Scheduler scheduler = environment.scheduler();
         MemoryPool memory = environment.memory().pool(Pool.REMOTE_READS);
         boolean isConfigured = config.explicit(RemoteStorageProperties.READ_BUFFER_BYTES) != null;
-        long bufferBytes = Math.min(config.get(RemoteStorageProperties.READ_BUFFER_BYTES), isConfigured ? Long.MAX_VALUE : memory.maxBytes());
+        long bufferBytes = Math.min(
+                config.get(RemoteStorageProperties.READ_BUFFER_BYTES),
+                isConfigured ? Long.MAX_VALUE : memory.maxBytes());
         this.loop = scheduler.loop(scheduler.loops() - 1);
         this.allocator = environment.allocator();
         this.metrics = metrics;
@@ -54,7 +56,11 @@ public final class RemoteReads {
         ObjectReader reader = new ObjectReader(store);
         this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
         memory.setLimit(bufferBytes);
-        this.buffer = new ChunkBuffer(memory, isConfigured ? () -> Long.MAX_VALUE : environment.memory()::unusedHeapBytes, loop, environment.clock());
+        this.buffer = new ChunkBuffer(
+                memory,
+                isConfigured ? () -> Long.MAX_VALUE : environment.memory()::unusedHeapBytes,
+                loop,
+                environment.clock());
         this.health = new StoreHealth(environment.clock());
         this.downloads = new Downloads(
                 scheduler.pool("remote-read", Connections.threadsFor(threads)),

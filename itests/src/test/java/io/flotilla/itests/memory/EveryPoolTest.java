@@ -1,0 +1,131 @@
+package io.flotilla.itests.memory;
+
+import static io.flotilla.itests.memory.FloodedCluster.BROKERS;
+import static io.flotilla.itests.memory.FloodedCluster.WIDE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.client.connection.KafkaClient;
+import io.flotilla.itests.harness.Await;
+import io.flotilla.itests.harness.Clients;
+import io.flotilla.itests.memory.StateReader.Counts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * No client can end a broker. Runs every {@link Flood} on one cluster, reads all state, stops a broker, and restarts all. Prints what each
+ * step took and what the pools then held.
+ */
+@Tag("full")
+class EveryPoolTest {
+    private static final Set<String> SKIP =
+            Set.of(System.getProperty("flotilla.floods.skip", "").split(","));
+    private FloodedCluster cluster;
+
+    /** What the coordinators held once they were full. */
+    private Counts stored;
+
+    static List<Integer> heapsMib() {
+        Integer chosen = Integer.getInteger("flotilla.heap.mb");
+        return chosen == null ? List.of(256, 1024) : List.of(chosen);
+    }
+
+    @ParameterizedTest
+    @MethodSource("heapsMib")
+    void noBrokerExits(int heapMib) throws Exception {
+        try (FloodedCluster started = new FloodedCluster(heapMib)) {
+            cluster = started;
+            step("the start", unused -> prepare());
+            for (Flood flood : Flood.values()) {
+                if (!SKIP.contains(flood.name())) {
+                    step(flood.name(), flood.action);
+                }
+                if (flood == Flood.LONG_IDS) {
+                    Await.untilAsserted(() -> stored = count());
+                }
+            }
+            cluster.disconnect();
+            step("reading", unused -> readEverything());
+            step("a stop", unused -> stopOneBroker());
+            step("a restart of all", unused -> restartAll());
+        }
+    }
+
+    private void prepare() throws Exception {
+        cluster.createTopic(RecordFloods.EXTREME, 6, Map.of());
+        cluster.createTopic(WIDE, FloodedCluster.WIDE_PARTITIONS, Map.of());
+        cluster.createTopic(
+                ConnectionFloods.BULK,
+                12,
+                Map.of("remote.storage.enable", "true", "segment.bytes", "4194304", "local.retention.bytes", "1"));
+        try (KafkaClient client = KafkaClient.connect(cluster.processes.bootstrap(), FloodedCluster.TIMEOUT_MS)) {
+            client.retrying(() -> client.coordinator("any"));
+            client.retrying(() -> client.transactionCoordinator("any"));
+        }
+        Await.until("the coordinators have even leaders", () -> Stream.of(
+                        TopicNames.CONSUMER_OFFSETS, TopicNames.TRANSACTION_STATE)
+                .allMatch(cluster::hasEvenLeaders));
+    }
+
+    private void readEverything() throws Exception {
+        for (int broker : cluster.processes.running()) {
+            new StateReader(cluster, broker).readEverything();
+        }
+    }
+
+    private Counts count() {
+        return cluster.processes.running().stream()
+                .map(broker -> new StateReader(cluster, broker).count())
+                .reduce(new Counts(0, 0), Counts::plus);
+    }
+
+    /** The others cannot load all of its state, so the check refuses. The operator stops it anyway. */
+    private void stopOneBroker() throws Exception {
+        Await.untilAsserted(() -> assertThat(
+                        cluster.cli().run("cluster health --can-stop 3").output())
+                .contains("lack the memory to take over"));
+        cluster.processes.stop(3);
+        Await.untilAsserted(() -> assertThat(cluster.cli().run("cluster health").output())
+                .contains("lacks the heap to load", "Among them: "));
+        assertThat(new Clients(cluster.processes.bootstrap()).produce(new TopicPartition(WIDE, 0), "goes on"))
+                .hasSize(1);
+        readEverything();
+    }
+
+    private void restartAll() throws Exception {
+        cluster.assertNoBrokerExited("a stop");
+        cluster.processes.kill(1);
+        cluster.processes.kill(2);
+        for (int broker : BROKERS) {
+            cluster.processes.startBroker(broker);
+        }
+        cluster.processes.awaitReady();
+        Await.until(Duration.ofMinutes(4), () -> "all state is loaded: " + stored, () -> count().includes(stored));
+        readEverything();
+    }
+
+    private void step(String name, Flood.Action action) throws Exception {
+        long start = System.nanoTime();
+        try {
+            action.run(cluster);
+        } finally {
+            cluster.assertNoBrokerExited(name);
+        }
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+        String pools = cluster.pools(ConnectionFloods.BROKER).entrySet().stream()
+                .filter(pool ->
+                        pool.getValue().bytes() >= 1 << 20 || pool.getValue().hasRefused())
+                .map(pool -> pool.getKey().label() + " " + pool.getValue())
+                .collect(Collectors.joining(", "));
+        System.out.println(name + ", " + seconds + " s: " + pools);
+    }
+}
