@@ -35,6 +35,7 @@ public final class Dispatcher {
     private final Clock clock;
     private final RequestBudget budget;
     private final ResponseMemory responses;
+    private final RequestHeap heap;
     private final LargeRequests largeRequests;
     private final AtomicLong connections = new AtomicLong();
 
@@ -57,7 +58,8 @@ public final class Dispatcher {
         this.clock = clock;
         this.budget = new RequestBudget(limits.memory().pool(Pool.REQUESTS));
         this.responses = new ResponseMemory(limits.memory().pool(Pool.RESPONSES), clock);
-        this.largeRequests = new LargeRequests(this, limits.memory(), largeRequestLoop, clock);
+        this.heap = new RequestHeap(limits.memory().sizeBytes(Pool.Area.HEAP));
+        this.largeRequests = new LargeRequests(this, heap, limits.memory(), largeRequestLoop, clock);
         metrics.requestBytesInFlight.follow(budget::used);
     }
 
@@ -98,6 +100,10 @@ public final class Dispatcher {
 
     ResponseMemory responses() {
         return responses;
+    }
+
+    RequestHeap heap() {
+        return heap;
     }
 
     LargeRequests largeRequests() {

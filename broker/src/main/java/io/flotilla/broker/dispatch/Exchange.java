@@ -29,6 +29,9 @@ final class Exchange {
     /** Null until the request is answered. */
     private Reply reply;
 
+    /** What the {@link RequestHeap} counts for the request until it is answered. */
+    private long heapBytes;
+
     private long answeredNanos;
     private ConnectionUsage usage = ConnectionUsage.NONE;
 
@@ -77,6 +80,14 @@ final class Exchange {
         return isFetch() || route.api() == ApiKey.JOIN_GROUP || route.api() == ApiKey.SYNC_GROUP;
     }
 
+    /** The size of the reply to a request that only reads, and that its client can therefore repeat; 0 for any other. Any thread. */
+    int listingBytes(Reply unencoded) {
+        boolean reads = !isLongPoll() && LargeRequestKind.of(route) == LargeRequestKind.READ;
+        return reads && unencoded instanceof Reply.Message answer
+                ? answer.message().size(version)
+                : 0;
+    }
+
     boolean isProduce() {
         return route.api() == ApiKey.PRODUCE;
     }
@@ -97,6 +108,14 @@ final class Exchange {
     /** How much memory the frame keeps alive until the request is answered: the whole buffer that it was read into. */
     long keptBytes() {
         return keptBytes;
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    void setHeapBytes(long bytes) {
+        heapBytes = bytes;
     }
 
     /** Where the request counts, from its start until it is answered. */

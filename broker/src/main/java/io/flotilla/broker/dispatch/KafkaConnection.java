@@ -23,6 +23,7 @@ import io.flotilla.wire.message.RequestHeader;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,10 +45,14 @@ final class KafkaConnection implements ConnectionHandler {
     private static final Reply STEERED_AWAY = new Reply.Close(
             "this broker starts, stops, has a hanging disk or reaches too few brokers; the client should ask another");
 
+    private static final Reply NO_HEAP =
+            new Reply.Close("its response does not fit the heap beside those of other clients");
+
     private final Dispatcher dispatcher;
     private final RequestLimits limits;
     private final LogThrottle logThrottle;
     private final Throttle throttle;
+    private final RequestHeap.Account heap;
     private final @Nullable ConnectionSteering steering;
     private final boolean peer;
     private final String listener;
@@ -92,7 +97,7 @@ final class KafkaConnection implements ConnectionHandler {
         this.limits = limits;
         this.logThrottle = dispatcher.table().logThrottle();
         this.throttle = new Throttle(dispatcher.quotas(), dispatcher.clock(), this::startWaiting);
-
+        this.heap = dispatcher.heap().account();
         this.steering = peer ? null : dispatcher.newSteering(listener);
         this.peer = peer;
         this.principal = peer ? Principal.BROKER : Principal.ANONYMOUS;
@@ -206,12 +211,14 @@ final class KafkaConnection implements ConnectionHandler {
             refuse(frame, "API " + header.requestApiKey() + ", which this broker does not answer");
         } else if (route.api().supports(version)) {
             int bodyStart = frame.readerIndex();
-            ApiMessage request = LargeRequests.readIfSmall(route, frame, version, peer);
+            ApiMessage request =
+                    peer ? LargeRequests.readIfSmall(route, frame, version) : heap.readIfSmall(route, frame, version);
             boolean large = request == null;
             ByteBuf body =
                     large || route.onController() ? frame.readerIndex(bodyStart).slice() : null;
             long now = dispatcher.clock().nanoTime();
             Exchange exchange = new Exchange(route, version, header.correlationId(), frame, frameBytes, large, now);
+            exchange.setHeapBytes(heap.lastBytes());
             client.received(principal, clientAddress, header.clientId(), frameBytes, now);
             introduce(request);
             accept(exchange, header, request, body);
@@ -317,18 +324,28 @@ final class KafkaConnection implements ConnectionHandler {
         } else {
             dispatcher
                     .answer(exchange.route(), context, request, body)
-                    .whenComplete((reply, failure) ->
-                            dispatch(exchange, () -> finish(exchange, steer(exchange, context, reply), failure)));
+                    .whenComplete((reply, failure) -> answered(exchange, context, reply, failure));
         }
     }
 
-    /** Another loop may answer a fleet faster than this one can encode the responses. */
-    private void dispatch(Exchange exchange, Runnable step) {
+    /** Any thread. Another loop may answer a fleet faster than this one can encode the responses. */
+    private void answered(Exchange exchange, RequestContext context, Reply reply, Throwable failure) {
         EventLoop loop = connection.loop();
         if (peer || loop.inEventLoop()) {
-            loop.dispatch(step);
+            loop.dispatch(() -> finish(exchange, steer(exchange, context, reply), failure));
+            return;
+        }
+        Executor turn = loop.forClients(exchange.route().api());
+        int bytes = exchange.listingBytes(reply);
+        if (bytes <= ResponseMemory.FREE_BYTES) {
+            turn.execute(() -> finish(exchange, steer(exchange, context, reply), failure));
+        } else if (dispatcher.heap().tryHoldResponse(bytes)) {
+            turn.execute(() -> {
+                dispatcher.heap().releaseResponse(bytes);
+                finish(exchange, steer(exchange, context, reply), failure);
+            });
         } else {
-            loop.forClients(exchange.route().api()).execute(step);
+            turn.execute(() -> finish(exchange, NO_HEAP, null));
         }
     }
 
@@ -401,6 +418,7 @@ final class KafkaConnection implements ConnectionHandler {
         exchange.answer(
                 failure == null ? reply : new Reply.None(), dispatcher.clock().nanoTime());
         bytesInFlight -= exchange.frameBytes();
+        heap.release(exchange.route(), exchange.heapBytes());
         running--;
         if (exchange.isLongPoll()) {
             longPolls--;
@@ -475,6 +493,7 @@ final class KafkaConnection implements ConnectionHandler {
             return;
         }
         boolean wanted = !admission.isWaiting()
+                && !heap.mustWait()
                 && !paused
                 && waiting.isEmpty()
                 && !throttle.isMuted()

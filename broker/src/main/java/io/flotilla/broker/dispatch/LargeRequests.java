@@ -16,12 +16,14 @@ import io.flotilla.broker.request.Route;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ElementLimit;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.netty.buffer.ByteBuf;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -29,7 +31,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes, handles and encodes requests with long lists on a loop of their own. A connection's loop also serves partitions, which would
+ * Decodes, handles and encodes requests with long lists, and those beyond the {@link RequestHeap}, on a loop of their own.
+ * A connection's loop also serves partitions, which would
  * miss their heartbeats and lose their leadership during such a request. Thread-safe.
  */
 @NullMarked
@@ -43,8 +46,8 @@ final class LargeRequests {
     /** Allows ten elements, such as replicas or settings, for each partition that the heap can hold. */
     private static final int HEAP_BYTES_PER_WRITE_ELEMENT = 2 << 10;
 
-    /** Enough for a fetch of 25,000 partitions. */
-    static final int NEVER_REFUSED_BYTES = 1 << 20;
+    /** Enough for a fetch of 25,000 partitions. Larger requests cannot keep these out by filling the pool. */
+    static final int MODEST_BYTES = 1 << 20;
 
     /**
      * A request that is still encoded.
@@ -67,13 +70,10 @@ final class LargeRequests {
         short version() {
             return exchange.version();
         }
-
-        ApiMessage read() {
-            return route().read(body.duplicate(), version());
-        }
     }
 
     private final Dispatcher dispatcher;
+    private final RequestHeap heap;
     private final EventLoop loop;
 
     /** Lets the steps of started requests go first, so that waiting ones stay frames and take no heap. */
@@ -87,11 +87,15 @@ final class LargeRequests {
     /** The frames of the requests that run or wait for a turn. */
     private final MemoryPool held;
 
+    /** The part of {@link #held} that requests of up to {@link #MODEST_BYTES} take. */
+    private final AtomicLong modestBytes = new AtomicLong();
+
     /** The limit for a request whose elements a partition's loop must process in one step. */
     private final int maxWriteElements;
 
-    LargeRequests(Dispatcher dispatcher, MemoryPlan memory, EventLoop loop, Clock clock) {
+    LargeRequests(Dispatcher dispatcher, RequestHeap heap, MemoryPlan memory, EventLoop loop, Clock clock) {
         this.dispatcher = dispatcher;
+        this.heap = heap;
         this.held = memory.pool(Pool.LARGE_REQUESTS);
         this.maxWriteElements = (int)
                 Math.max(MAX_CONCURRENT_ELEMENTS, memory.sizeBytes(Pool.Area.HEAP) / HEAP_BYTES_PER_WRITE_ELEMENT);
@@ -103,11 +107,8 @@ final class LargeRequests {
         }
     }
 
-    /** Decodes a request, or returns null and consumes nothing if it is large. */
-    static @Nullable ApiMessage readIfSmall(Route route, ByteBuf body, short version, boolean fromPeer) {
-        if (!fromPeer) {
-            return route.api().readRequest(body, version, MAX_SMALL_ELEMENTS);
-        }
+    /** Decodes another broker's request, or returns null and consumes nothing if it is large. */
+    static @Nullable ApiMessage readIfSmall(Route route, ByteBuf body, short version) {
         // A forwarded request is still encoded, so only its size bounds its elements.
         boolean large = route.api() == ApiKey.FORWARD && body.readableBytes() > MAX_SMALL_ELEMENTS;
         return large ? null : route.read(body, version);
@@ -124,14 +125,24 @@ final class LargeRequests {
      */
     CompletableFuture<Reply> answer(Request request, boolean fromPeer) {
         int bytes = request.exchange().frameBytes();
-        if (!fromPeer && bytes > NEVER_REFUSED_BYTES && held.isFull()) {
+        int modest = bytes <= MODEST_BYTES ? bytes : 0;
+        if (!fromPeer && held.isFull() && (modest == 0 || modestBytes.get() >= maxModestBytes())) {
             return CompletableFuture.completedFuture(new Reply.Close(held.refuse()));
         }
         held.add(bytes);
+        modestBytes.addAndGet(modest);
         LargeRequestKind kind = LargeRequestKind.of(request.route());
         return inTurn(kind, request, () -> start(kind, request))
-                .whenComplete((reply, failure) -> held.add(-bytes))
+                .whenComplete((reply, failure) -> {
+                    held.add(-bytes);
+                    modestBytes.addAndGet(-modest);
+                })
                 .exceptionallyCompose(LargeRequests::closeIfMalformed);
+    }
+
+    /** Always enough for the turns of fetches. */
+    private long maxModestBytes() {
+        return Math.max(held.maxBytes() / 2, (long) LargeRequestKind.FETCH.maxRunning() * MODEST_BYTES);
     }
 
     private CompletableFuture<Reply> inTurn(
@@ -144,9 +155,8 @@ final class LargeRequests {
         if (kind == LargeRequestKind.READ) {
             return startAnySize(kind, request);
         }
-        ApiMessage message = request.route()
-                .api()
-                .readRequest(request.body().duplicate(), request.version(), MAX_CONCURRENT_ELEMENTS);
+        ApiMessage message = heap.readConcurrent(
+                request.route(), request.body().duplicate(), request.version(), MAX_CONCURRENT_ELEMENTS);
         return message == null
                 ? inTurn(LargeRequestKind.READ, request, () -> startAnySize(kind, request))
                 : encoded(request, handle(request, message));
@@ -155,14 +165,16 @@ final class LargeRequests {
     private CompletableFuture<Reply> startAnySize(LargeRequestKind kind, Request request) {
         // A join would keep the only turn for a whole rebalance.
         int maxElements = kind == LargeRequestKind.JOIN ? MAX_CONCURRENT_ELEMENTS : maxWriteElements;
-        ApiMessage message = kind.isWrite()
-                ? request.route().api().readRequest(request.body().duplicate(), request.version(), maxElements)
-                : request.read();
+        ApiMessage message = readAlone(request, kind.isWrite() ? maxElements : ElementLimit.MOST);
         return encoded(
                 request,
                 message == null
                         ? CompletableFuture.completedFuture(refuse(request, maxElements))
                         : handle(request, message));
+    }
+
+    private @Nullable ApiMessage readAlone(Request request, int maxElements) {
+        return heap.readAlone(request.route(), request.body().duplicate(), request.version(), maxElements);
     }
 
     private CompletableFuture<Reply> handle(Request request, ApiMessage message) {
@@ -184,12 +196,16 @@ final class LargeRequests {
                 : CompletableFuture.failedFuture(failure);
     }
 
-    private static Reply refuse(Request request, int maxElements) {
+    private Reply refuse(Request request, int maxElements) {
         Route route = request.route();
         // Kafka's controller uses the first code for too large a change. Each element repeats the short text.
         ErrorCode error = route.onController() ? ErrorCode.POLICY_VIOLATION : ErrorCode.INVALID_REQUEST;
         String message = "Over " + maxElements + " list elements; split the request";
-        return Dispatcher.failure(route, request.context(), request.read(), new ApiException(error, message));
+        return Dispatcher.failure(
+                route,
+                request.context(),
+                requireNonNull(readAlone(request, ElementLimit.MOST)),
+                new ApiException(error, message));
     }
 
     /** Otherwise the connection's loop would decode a forwarded response, for its throttle time and error codes. */

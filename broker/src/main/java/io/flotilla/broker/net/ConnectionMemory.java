@@ -20,6 +20,9 @@ final class ConnectionMemory {
     private final MemoryPool pool;
     private final AtomicLong sequence = new AtomicLong();
 
+    /** What connections hold without a share. */
+    private final AtomicLong exemptBytes = new AtomicLong();
+
     /** The shares that hold any memory, in the order of eviction. */
     private final ConcurrentNavigableMap<Long, Share> shares = new ConcurrentSkipListMap<>();
 
@@ -30,6 +33,19 @@ final class ConnectionMemory {
     /** Returns an empty share. The task closes its connection, and runs on any thread. */
     Share share(Runnable evict) {
         return new Share(evict);
+    }
+
+    /** Lets a connection hold bytes without the cost of a share, while all such bytes are within the pool's guaranteed size. */
+    boolean tryExempt(int bytes) {
+        if (exemptBytes.addAndGet(bytes) <= pool.guaranteedBytes()) {
+            return true;
+        }
+        endExempt(bytes);
+        return false;
+    }
+
+    void endExempt(int bytes) {
+        exemptBytes.addAndGet(-bytes);
     }
 
     /** What one connection holds. Only its loop calls {@link #raiseTo}. */

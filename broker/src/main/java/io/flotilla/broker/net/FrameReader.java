@@ -27,7 +27,7 @@ final class FrameReader {
     private static final int TLS_HANDSHAKE = 0x1603;
 
     private static final int MIN_READ_BYTES = 1 << 10;
-    private static final int MAX_READ_BYTES = 64 << 10;
+    static final int MAX_READ_BYTES = 64 << 10;
     static final int LARGE_READ_BYTES = 256 << 10;
 
     /** Enough to tell where a produce goes, and little enough for ten thousand connections to wait with. */

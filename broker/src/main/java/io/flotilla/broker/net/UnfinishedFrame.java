@@ -13,6 +13,9 @@ final class UnfinishedFrame {
     private final Runnable evict;
     private ConnectionMemory.@Nullable Share share;
 
+    /** Whether the frame, of moderate size, has {@link FrameReader#MOST_LIKELY_BYTES} exempt instead of a share. */
+    private boolean exempt;
+
     /** @param evict closes the connection; runs on any thread */
     UnfinishedFrame(ConnectionMemory memory, Runnable evict) {
         this.memory = memory;
@@ -21,8 +24,14 @@ final class UnfinishedFrame {
 
     /** Records the size of the buffer. A request that waits to be admitted has too small a buffer to count. */
     void update(int heldBytes) {
-        if (heldBytes <= FrameReader.MOST_LIKELY_BYTES) {
+        if (heldBytes <= FrameReader.MAX_READ_BYTES) {
             return;
+        }
+        if (share == null && heldBytes <= FrameReader.MOST_LIKELY_BYTES) {
+            exempt = exempt || memory.tryExempt(FrameReader.MOST_LIKELY_BYTES);
+            if (exempt) {
+                return;
+            }
         }
         if (share == null) {
             share = memory.share(evict);
@@ -32,6 +41,10 @@ final class UnfinishedFrame {
 
     /** The frame is complete, or the connection has closed. */
     void end() {
+        if (exempt) {
+            exempt = false;
+            memory.endExempt(FrameReader.MOST_LIKELY_BYTES);
+        }
         if (share != null) {
             share.release();
             share = null;

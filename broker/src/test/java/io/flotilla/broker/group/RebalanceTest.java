@@ -6,6 +6,7 @@ import static io.flotilla.broker.group.GroupBed.REBALANCE_MS;
 import static io.flotilla.broker.group.GroupBed.SESSION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.flotilla.broker.group.GroupBed.Client;
 import io.flotilla.broker.group.classic.GroupState;
 import io.flotilla.broker.group.classic.JoinResult;
@@ -13,6 +14,7 @@ import io.flotilla.broker.group.classic.Protocol;
 import io.flotilla.broker.group.classic.SyncCommand;
 import io.flotilla.broker.group.classic.SyncResult;
 import io.flotilla.wire.frame.ErrorCode;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -362,6 +364,19 @@ class RebalanceTest {
         assertThat(sync.join().error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
         a.joined(a.join());
         assertThat(a.sync(Map.of(a.id, new byte[100])).join().error()).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aGroupTooLargeForTheLogIsNotCopied() {
+        CompletableFuture<JoinResult> first = a.join();
+        bed.loop.advance(DELAY_MS);
+        a.joined(first);
+        byte[] assignment = new byte[32 << 20];
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThat(a.sync(Map.of(a.id, assignment)).join().error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(assignment.length);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.testing.Await;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -71,6 +72,20 @@ class UnfinishedFramesTest extends NettyNetworkFixture {
         Await.until("the older is closed", () -> older.closed != null);
         newerClient.write(FRAME[FRAME.length - 1]);
         Await.until("the newer frame arrives", () -> newer.frames.size() == 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
+    void manyUnfinishedFramesOfModerateSizeHaveTheSameLimit(NettyTransport transport) throws IOException {
+        Recorder[] clients = Stream.generate(Recorder::new).limit(20).toArray(Recorder[]::new);
+        serve(transport, LIMITS, clients);
+        for (int i = 0; i < clients.length; i++) {
+            DataOutputStream out = new DataOutputStream(dial().getOutputStream());
+            out.writeInt(250_000);
+            out.write(FRAME, 0, 249_999);
+        }
+
+        Await.until("some are closed", () -> Stream.of(clients).anyMatch(client -> client.closed != null));
     }
 
     private static void sendAllButOneByte(DataOutputStream out) throws IOException {

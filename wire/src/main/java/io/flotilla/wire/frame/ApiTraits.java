@@ -3,6 +3,7 @@ package io.flotilla.wire.frame;
 import io.flotilla.wire.message.Api;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ApiVersionsRequest;
+import io.flotilla.wire.message.ElementLimit;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.flotilla.wire.message.ProduceRequest;
 import io.netty.buffer.ByteBuf;
@@ -89,9 +90,9 @@ public sealed interface ApiTraits permits ApiKey {
         return definition().readRequest(in, version);
     }
 
-    /** Like the shorter form, but returns null and consumes nothing if the request's lists have more than {@code maxElements} in all. */
-    default @Nullable ApiMessage readRequest(ByteBuf in, short version, int maxElements) {
-        return definition().readRequest(in, version, maxElements);
+    /** Like the shorter form, but returns null and consumes nothing if the request exceeds the limit, which counts what it has. */
+    default @Nullable ApiMessage readRequest(ByteBuf in, short version, ElementLimit limit) {
+        return definition().readRequest(in, version, limit);
     }
 
     /**

@@ -43,10 +43,9 @@ public record Api(
         return requestReader.read(in, version, ElementLimit.forRequest(in));
     }
 
-    /** Like the shorter form, but returns null and consumes nothing if the request's lists have more than {@code maxElements} in all. */
-    public @Nullable ApiMessage readRequest(ByteBuf in, short version, int maxElements) {
+    /** Like the shorter form, but returns null and consumes nothing if the request exceeds the limit, which counts what it has. */
+    public @Nullable ApiMessage readRequest(ByteBuf in, short version, ElementLimit limit) {
         int start = in.readerIndex();
-        ElementLimit limit = ElementLimit.of(in, maxElements);
         try {
             return requestReader.read(in, version, limit);
         } catch (MalformedMessageException e) {

@@ -3,37 +3,51 @@ package io.flotilla.wire.message;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Counts the elements of all lists in a request while it is read. An element may take as little as two bytes on the wire and a hundred
- * in memory, so the limit on a request's size says little about the memory it takes.
+ * Counts the elements of all lists in a request, and the characters of its text, while it is read. An element may take as little as two
+ * bytes on the wire and a hundred in memory, so the limit on a request's size says little about the memory it takes. Not thread-safe.
  */
 public final class ElementLimit {
     /** More than a request about all partitions of a large cluster has, and little enough for a small heap. */
-    static final int MOST = 1_000_000;
+    public static final int MOST = 1_000_000;
 
     /** For what brokers answer and store, and for requests too short to reach the limit. */
-    static final ElementLimit NONE = new ElementLimit(MOST);
+    static final ElementLimit NONE = new ElementLimit();
 
-    private final int max;
-    private int left;
-
-    private ElementLimit(int max) {
-        this.max = max;
-        this.left = max;
-    }
+    private int max = MOST;
+    private long maxChars = Long.MAX_VALUE;
+    private long elements;
+    private long chars;
 
     /** The limit for a request that is about to be read. */
     static ElementLimit forRequest(ByteBuf in) {
-        return of(in, MOST);
+        return in.readableBytes() <= MOST ? NONE : new ElementLimit();
     }
 
-    static ElementLimit of(ByteBuf in, int max) {
-        int allowed = Math.min(max, MOST);
-        return in.readableBytes() <= allowed ? NONE : new ElementLimit(allowed);
+    /** Starts over for another request, and returns this. */
+    public ElementLimit reset(int maxElements, long maxChars) {
+        this.max = Math.min(maxElements, MOST);
+        this.maxChars = maxChars;
+        this.elements = 0;
+        this.chars = 0;
+        return this;
+    }
+
+    /** The elements so far, including those of a list that exceeded the limit. */
+    public long elements() {
+        return elements;
+    }
+
+    public long chars() {
+        return chars;
+    }
+
+    public long maxChars() {
+        return maxChars;
     }
 
     /** Whether this limit made the read fail. */
     boolean isExceeded() {
-        return left < 0;
+        return elements > max || chars > maxChars;
     }
 
     /** To be called before room is made for the elements of a list. */
@@ -41,10 +55,21 @@ public final class ElementLimit {
         if (this == NONE) {
             return;
         }
-        left -= count;
+        elements += count;
         if (isExceeded()) {
             throw new MalformedMessageException(
                     field + " has " + count + " elements, with which the request has more than " + max);
         }
+    }
+
+    /** Counts and returns a string that was just read, or null. */
+    String text(String value) {
+        if (this != NONE && value != null) {
+            chars += value.length();
+            if (isExceeded()) {
+                throw new MalformedMessageException("the request has more than " + maxChars + " characters");
+            }
+        }
+        return value;
     }
 }

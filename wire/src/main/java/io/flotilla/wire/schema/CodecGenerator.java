@@ -92,7 +92,16 @@ final class CodecGenerator {
                     ? read
                     : "Decode.present(%s, %s) ? %s : null".formatted(in, nullable, read);
         }
-        return readScalar((Scalar) field.type(), in, flexible(field), nullable, label(field));
+        return counted(
+                (Scalar) field.type(),
+                "limit",
+                readScalar((Scalar) field.type(), in, flexible(field), nullable, label(field)));
+    }
+
+    /** Has the limit count the text of a request. */
+    private String counted(Scalar scalar, String limit, String read) {
+        boolean counts = scalar == Scalar.STRING && definition.kind() == Definition.Kind.REQUEST;
+        return counts ? "%s.text(%s)".formatted(limit, read) : read;
     }
 
     private String readScalar(Scalar scalar, String in, String flexible, String nullable, String label) {
@@ -105,7 +114,15 @@ final class CodecGenerator {
         return element instanceof Type.Nested nested
                 ? nested.struct().name() + "::read"
                 : "(from, v, l) -> "
-                        + readScalar((Scalar) element, "from", flexible.replace("version", "v"), "false", label(field));
+                        + counted(
+                                (Scalar) element,
+                                "l",
+                                readScalar(
+                                        (Scalar) element,
+                                        "from",
+                                        flexible.replace("version", "v"),
+                                        "false",
+                                        label(field)));
     }
 
     // ---- write

@@ -190,13 +190,17 @@ public final class Rebalances {
      */
     boolean record(Group group, GroupState state, Effects effects) {
         long now = clock.millis();
-        MachineRecord picture = GroupRecords.group(group, now);
         int mostBytes = maxBatchBytes.getAsInt() - BATCH_OVERHEAD_BYTES;
-        if (picture.maxSizeInBatch() > mostBytes) {
+        // Encoding would double a group that fills most of the heap.
+        long memberBytes = group.members().stream()
+                .mapToLong(member -> (long) member.metadata(group.protocol).length + member.assignment.length)
+                .sum();
+        MachineRecord picture = memberBytes > mostBytes ? null : GroupRecords.group(group, now);
+        if (picture == null || picture.maxSizeInBatch() > mostBytes) {
             LOG.warn(
                     "group {}: a record of {} bytes is too large, __consumer_offsets takes {}; raise its max.message.bytes",
                     group.id,
-                    picture.maxSizeInBatch(),
+                    picture == null ? memberBytes : picture.maxSizeInBatch(),
                     mostBytes);
             return false;
         }

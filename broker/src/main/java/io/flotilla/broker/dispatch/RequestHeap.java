@@ -1,0 +1,178 @@
+package io.flotilla.broker.dispatch;
+
+import static java.util.Objects.requireNonNull;
+
+import io.flotilla.broker.request.Route;
+import io.flotilla.wire.frame.ApiKey;
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ElementLimit;
+import io.flotilla.wire.message.MalformedMessageException;
+import io.netty.buffer.ByteBuf;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the heap that clients' decoded requests take until they are answered. A request that does not fit stays encoded, and takes turns
+ * with the {@link LargeRequests}. Each {@link LargeRequestKind} has a budget of its own, so requests that wait delay no other kind.
+ *
+ * <p>The budgets lie in the heap's headroom, not in a pool, because requests must run however much state the pools hold. Thread-safe.
+ */
+@NullMarked
+final class RequestHeap {
+    /** A request up to this size always runs at once, so that no flood delays heartbeats, commits and ordinary produces. */
+    static final int FREE_BYTES = 32 << 10;
+
+    /** A group's members must all wait in a rebalance together, so ordinary joins never take turns. The pool of groups counts them. */
+    static final int FREE_JOIN_BYTES = 256 << 10;
+
+    /** An element of a list, the handler's state for it, and its part of the response. */
+    static final int ELEMENT_BYTES = 256;
+
+    /** Only the element, because the pool {@code fetches} counts the rest. */
+    private static final int FETCH_ELEMENT_BYTES = 48;
+
+    /** About how many times its encoded size a response takes as objects. */
+    private static final int RESPONSE_EXPANSION = 4;
+
+    // Fractions of the heap, as divisors.
+    private static final int BUDGET_PARTS = 32;
+    private static final int CONCURRENT_PARTS = 256;
+    private static final int MAX_PARTS = 8;
+
+    /** No limit is lower, whatever the heap. */
+    private static final int MIN_LIMIT_BYTES = 1 << 20;
+
+    /** Has every kind. */
+    private final Map<LargeRequestKind, AtomicLong> usedBytes = new EnumMap<>(LargeRequestKind.class);
+
+    private final AtomicLong responseBytes = new AtomicLong();
+    private final long budgetBytes;
+    private final long maxConcurrentBytes;
+    private final long maxBytes;
+
+    RequestHeap(long heapBytes) {
+        this.budgetBytes = Math.max(MIN_LIMIT_BYTES, heapBytes / BUDGET_PARTS);
+        this.maxConcurrentBytes = Math.max(MIN_LIMIT_BYTES, heapBytes / CONCURRENT_PARTS);
+        this.maxBytes = Math.max(MIN_LIMIT_BYTES, heapBytes / MAX_PARTS);
+        for (LargeRequestKind kind : LargeRequestKind.values()) {
+            usedBytes.put(kind, new AtomicLong());
+        }
+    }
+
+    /** Decodes a request that may run beside others. Returns null and consumes nothing if it has too many elements or bytes. */
+    @Nullable
+    ApiMessage readConcurrent(Route route, ByteBuf body, short version, int maxElements) {
+        return read(route, body, version, new ElementLimit().reset(maxElements, maxConcurrentBytes));
+    }
+
+    /**
+     * Decodes a request that runs alone.
+     *
+     * @return null if it has too many elements
+     * @throws MalformedMessageException if it has too many bytes besides records, or more elements than any request may have
+     */
+    @Nullable
+    ApiMessage readAlone(Route route, ByteBuf body, short version, int maxElements) {
+        ElementLimit limit = new ElementLimit().reset(maxElements, maxBytes);
+        ApiMessage request = read(route, body, version, limit);
+        if (request == null && (limit.elements() <= maxElements || maxElements >= ElementLimit.MOST)) {
+            throw new MalformedMessageException(
+                    "%s has over %d list elements, or over %d bytes besides records (1/%d of the heap); split the request"
+                            .formatted(route.api().title(), ElementLimit.MOST, maxBytes, MAX_PARTS));
+        }
+        return request;
+    }
+
+    private static @Nullable ApiMessage read(Route route, ByteBuf body, short version, ElementLimit limit) {
+        // The limit counts only text. Records stay in their frame, but other bytes are copied.
+        boolean fits = route.api().requestHasRecords() || body.readableBytes() <= limit.maxChars();
+        return fits ? route.api().readRequest(body, version, limit) : null;
+    }
+
+    /**
+     * Counts a response that another thread has built, until its connection's loop has encoded it. A short request can list all of a
+     * broker's groups or offsets, and a coordinator can build such lists faster than the loops encode them.
+     *
+     * @return false if it counted nothing, because earlier responses have filled their budget
+     */
+    boolean tryHoldResponse(int encodedBytes) {
+        if (responseBytes.get() >= maxBytes) {
+            return false;
+        }
+        responseBytes.addAndGet((long) RESPONSE_EXPANSION * encodedBytes);
+        return true;
+    }
+
+    void releaseResponse(int encodedBytes) {
+        responseBytes.addAndGet(-(long) RESPONSE_EXPANSION * encodedBytes);
+    }
+
+    Account account() {
+        return new Account();
+    }
+
+    /** One connection's part. Lives on its loop. */
+    final class Account {
+        private final ElementLimit limit = new ElementLimit();
+        private long heldBytes;
+        private long lastBytes;
+
+        private Account() {}
+
+        /** Decodes and counts a request. Returns null and consumes nothing if it is large or does not fit. */
+        @Nullable
+        ApiMessage readIfSmall(Route route, ByteBuf body, short version) {
+            LargeRequestKind kind = LargeRequestKind.of(route);
+            int start = body.readerIndex();
+            boolean join = kind == LargeRequestKind.JOIN;
+            limit.reset(LargeRequests.MAX_SMALL_ELEMENTS, join ? budgetBytes : maxConcurrentBytes);
+            ApiMessage request = read(route, body, version, limit);
+            lastBytes = 0;
+            if (request == null || (join && body.readerIndex() - start <= FREE_JOIN_BYTES)) {
+                return request;
+            }
+            long bytes = estimate(route.api(), kind, body.readerIndex() - start);
+            if (bytes > FREE_BYTES && isFull(kind)) {
+                body.readerIndex(start);
+                return null;
+            }
+            lastBytes = bytes;
+            add(kind, bytes);
+            return request;
+        }
+
+        /** Text can take two bytes for each character. */
+        private long estimate(ApiKey api, LargeRequestKind kind, int bodyBytes) {
+            if (kind == LargeRequestKind.FETCH) {
+                return 2 * limit.chars() + limit.elements() * FETCH_ELEMENT_BYTES;
+            }
+            return 2 * (api.requestHasRecords() ? limit.chars() : bodyBytes) + limit.elements() * ELEMENT_BYTES;
+        }
+
+        /** What {@link #readIfSmall} counted last, which the caller must {@link #release}. */
+        long lastBytes() {
+            return lastBytes;
+        }
+
+        void release(Route route, long bytes) {
+            add(LargeRequestKind.of(route), -bytes);
+        }
+
+        /** Whether the connection must wait for its responses, because pipelined produces would multiply its free bytes. */
+        boolean mustWait() {
+            return heldBytes > FREE_BYTES && isFull(LargeRequestKind.PARTITION_WRITE);
+        }
+
+        private void add(LargeRequestKind kind, long bytes) {
+            heldBytes += bytes;
+            requireNonNull(usedBytes.get(kind)).addAndGet(bytes);
+        }
+
+        private boolean isFull(LargeRequestKind kind) {
+            return requireNonNull(usedBytes.get(kind)).get() >= budgetBytes;
+        }
+    }
+}
