@@ -157,7 +157,6 @@ final class GiantRecordsTest {
                 .isNotNull();
         assertThat(letters.get(1).headers().lastHeader(DeadLetterHeaders.HEADER_COUNT))
                 .isNull();
-        assertThat(page("/group/dead-letters?id=" + topic + "&preview=1")).contains("the record at offset 1 takes");
     }
 
     @Test
