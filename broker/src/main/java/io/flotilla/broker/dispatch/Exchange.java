@@ -32,6 +32,9 @@ final class Exchange {
     /** What the {@link RequestHeap} counts for the request until it is answered. */
     private long heapBytes;
 
+    /** Whether it has a place among the running {@link Gatherings}. */
+    private boolean gathers;
+
     private long answeredNanos;
     private ConnectionUsage usage = ConnectionUsage.NONE;
 
@@ -114,8 +117,13 @@ final class Exchange {
         return heapBytes;
     }
 
-    void setHeapBytes(long bytes) {
+    boolean gathers() {
+        return gathers;
+    }
+
+    void setHeap(long bytes, boolean gathering) {
         heapBytes = bytes;
+        gathers = gathering;
     }
 
     /** Where the request counts, from its start until it is answered. */

@@ -218,7 +218,7 @@ final class KafkaConnection implements ConnectionHandler {
                     large || route.onController() ? frame.readerIndex(bodyStart).slice() : null;
             long now = dispatcher.clock().nanoTime();
             Exchange exchange = new Exchange(route, version, header.correlationId(), frame, frameBytes, large, now);
-            exchange.setHeapBytes(heap.lastBytes());
+            heap.assignTo(exchange);
             client.received(principal, clientAddress, header.clientId(), frameBytes, now);
             introduce(request);
             accept(exchange, header, request, body);
@@ -418,7 +418,7 @@ final class KafkaConnection implements ConnectionHandler {
         exchange.answer(
                 failure == null ? reply : new Reply.None(), dispatcher.clock().nanoTime());
         bytesInFlight -= exchange.frameBytes();
-        heap.release(exchange.route(), exchange.heapBytes());
+        heap.release(exchange);
         running--;
         if (exchange.isLongPoll()) {
             longPolls--;

@@ -10,6 +10,7 @@ import io.flotilla.wire.message.MalformedMessageException;
 import io.netty.buffer.ByteBuf;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,8 @@ final class RequestHeap {
     /** A request up to this size always runs at once, so that no flood delays heartbeats, commits and ordinary produces. */
     static final int FREE_BYTES = 32 << 10;
 
-    /** A group's members must all wait in a rebalance together, so ordinary joins never take turns. The pool of groups counts them. */
-    static final int FREE_JOIN_BYTES = 256 << 10;
+    /** So many {@link Gatherings} run at once, and further ones take turns. */
+    private static final int MAX_GATHERINGS = 4;
 
     /** An element of a list, the handler's state for it, and its part of the response. */
     static final int ELEMENT_BYTES = 256;
@@ -49,6 +50,7 @@ final class RequestHeap {
     private final Map<LargeRequestKind, AtomicLong> usedBytes = new EnumMap<>(LargeRequestKind.class);
 
     private final AtomicLong responseBytes = new AtomicLong();
+    private final Semaphore gatherings = new Semaphore(MAX_GATHERINGS);
     private final long budgetBytes;
     private final long maxConcurrentBytes;
     private final long maxBytes;
@@ -119,6 +121,7 @@ final class RequestHeap {
         private final ElementLimit limit = new ElementLimit();
         private long heldBytes;
         private long lastBytes;
+        private boolean lastGathers;
 
         private Account() {}
 
@@ -131,15 +134,18 @@ final class RequestHeap {
             limit.reset(LargeRequests.MAX_SMALL_ELEMENTS, join ? budgetBytes : maxConcurrentBytes);
             ApiMessage request = read(route, body, version, limit);
             lastBytes = 0;
-            if (request == null || (join && body.readerIndex() - start <= FREE_JOIN_BYTES)) {
+            lastGathers = false;
+            if (request == null) {
                 return request;
             }
             long bytes = estimate(route.api(), kind, body.readerIndex() - start);
-            if (bytes > FREE_BYTES && isFull(kind)) {
+            boolean gathers = kind == LargeRequestKind.READ && Gatherings.includes(request);
+            if ((bytes > FREE_BYTES && isFull(kind)) || (gathers && !gatherings.tryAcquire())) {
                 body.readerIndex(start);
                 return null;
             }
             lastBytes = bytes;
+            lastGathers = gathers;
             add(kind, bytes);
             return request;
         }
@@ -149,16 +155,22 @@ final class RequestHeap {
             if (kind == LargeRequestKind.FETCH) {
                 return 2 * limit.chars() + limit.elements() * FETCH_ELEMENT_BYTES;
             }
+            if (kind == LargeRequestKind.JOIN) {
+                return bodyBytes + limit.chars() + limit.elements() * ELEMENT_BYTES;
+            }
             return 2 * (api.requestHasRecords() ? limit.chars() : bodyBytes) + limit.elements() * ELEMENT_BYTES;
         }
 
-        /** What {@link #readIfSmall} counted last, which the caller must {@link #release}. */
-        long lastBytes() {
-            return lastBytes;
+        /** Passes what {@link #readIfSmall} counted last to the request's exchange, which must be {@linkplain #release released}. */
+        void assignTo(Exchange exchange) {
+            exchange.setHeap(lastBytes, lastGathers);
         }
 
-        void release(Route route, long bytes) {
-            add(LargeRequestKind.of(route), -bytes);
+        void release(Exchange exchange) {
+            add(LargeRequestKind.of(exchange.route()), -exchange.heapBytes());
+            if (exchange.gathers()) {
+                gatherings.release();
+            }
         }
 
         /** Whether the connection must wait for its responses, because pipelined produces would multiply its free bytes. */
@@ -172,7 +184,9 @@ final class RequestHeap {
         }
 
         private boolean isFull(LargeRequestKind kind) {
-            return requireNonNull(usedBytes.get(kind)).get() >= budgetBytes;
+            // Joins get more, because all members of a group must wait in its rebalance together.
+            return requireNonNull(usedBytes.get(kind)).get()
+                    >= (kind == LargeRequestKind.JOIN ? maxBytes : budgetBytes);
         }
     }
 }

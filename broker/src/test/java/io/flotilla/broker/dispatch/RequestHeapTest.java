@@ -76,10 +76,25 @@ final class RequestHeapTest extends DispatcherFixture {
     }
 
     @Test
-    void textCountsLikeElements() {
-        for (int i = 0; i < 10; i++) {
-            describe(30, LONG_NAME);
+    void writesBeyondTheBudgetTakeTurnsWhetherElementsOrTextFillIt() {
+        var topic = ProduceRequest.Topic.builder().name(LONG_NAME).build();
+        var text = ProduceRequest.builder().topicData(nCopies(30, topic)).build();
+        for (int i = 0; i < 12; i++) {
+            connect().request(i % 2 == 0 ? text : produceOf(ELEMENTS), PRODUCE, 1);
         }
+        runBothLoops();
+
+        assertThat(produces.asked).hasSize(4 + LargeRequestKind.PARTITION_WRITE.maxRunning());
+    }
+
+    @Test
+    void shortRequestsAboutSeveralGroupsTakeTurns() {
+        for (int i = 0; i < 10; i++) {
+            describe(2, "g");
+        }
+        assertThat(describes.asked).hasSize(5);
+
+        describe(1, "g");
         assertThat(describes.asked).hasSize(6);
     }
 
@@ -88,7 +103,7 @@ final class RequestHeapTest extends DispatcherFixture {
         for (int i = 0; i < 10; i++) {
             describe(ELEMENTS, "g");
         }
-        describe(10, "g");
+        describe(1, "g");
         client.request(produceOf(ELEMENTS), PRODUCE, 1);
 
         assertThat(describes.asked).hasSize(6);

@@ -1,5 +1,6 @@
 package io.flotilla.itests.security;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Clients;
@@ -12,6 +13,7 @@ import io.flotilla.wire.frame.FrameEncoder;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.JoinGroupRequest;
+import io.flotilla.wire.message.OffsetFetchRequest;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,10 +34,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ConnectionFloodTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
+    private static final int PARTITIONS = 100;
+    private static final int GROUPS = 100;
+    private static final int AWAITED = 10;
+
     private enum Flood {
         LONG_LISTS(200),
         LONG_NAMES(4),
-        LARGE_JOINS(60);
+        ALL_OFFSETS(300),
+        LARGE_JOINS(60),
+        MANY_JOINS(600);
 
         final int connections;
 
@@ -45,14 +54,24 @@ final class ConnectionFloodTest {
         ApiMessage request() {
             return switch (this) {
                 case LONG_LISTS -> describe(9_000, "g");
+                case ALL_OFFSETS ->
+                    OffsetFetchRequest.builder()
+                            .groups(IntStream.range(0, GROUPS)
+                                    .mapToObj(i -> OffsetFetchRequest.Group.builder()
+                                            .groupId("g" + i)
+                                            .topics(null)
+                                            .build())
+                                    .toList())
+                            .build();
                 case LONG_NAMES -> describe(2_000, "\u2019".repeat(2) + "g".repeat(30_000));
-                case LARGE_JOINS ->
+                case LARGE_JOINS, MANY_JOINS ->
                     JoinGroupRequest.builder()
                             .groupId("flood")
                             .sessionTimeoutMs(60_000)
                             .rebalanceTimeoutMs(1_000)
                             .protocolType("flood")
-                            .protocols(List.of(new JoinGroupRequest.Protocol("p", new byte[3 << 20])))
+                            .protocols(List.of(new JoinGroupRequest.Protocol(
+                                    "p", new byte[this == LARGE_JOINS ? 3 << 20 : 250_000])))
                             .build();
             };
         }
@@ -73,10 +92,14 @@ final class ConnectionFloodTest {
         try (ProcessCluster broker = ProcessCluster.start(
                         List.of(site), TestDirectory.empty("flood"), Map.of("offsets.topic.num.partitions", "2"));
                 Admin admin = clients.admin()) {
-            Clients.get(admin.createTopics(List.of(new NewTopic(ORDERS.topic(), 1, (short) 1)))
+            Clients.get(admin.createTopics(List.of(new NewTopic(ORDERS.topic(), PARTITIONS, (short) 1)))
                     .all());
-            // Starts the coordinator.
-            Clients.get(admin.listConsumerGroupOffsets("flood").partitionsToOffsetAndMetadata());
+            Map<TopicPartition, OffsetAndMetadata> offsets = IntStream.range(0, PARTITIONS)
+                    .boxed()
+                    .collect(toMap(i -> new TopicPartition(ORDERS.topic(), i), i -> new OffsetAndMetadata(0)));
+            for (int i = 0; i < (flood == Flood.ALL_OFFSETS ? GROUPS : 1); i++) {
+                Clients.get(admin.alterConsumerGroupOffsets("g" + i, offsets).all());
+            }
 
             send(flood, ports[0]);
 
@@ -85,17 +108,22 @@ final class ConnectionFloodTest {
         }
     }
 
-    /** Sends the request on all connections, and waits until the broker has answered or closed each. */
+    /** Sends the request on all connections, and waits until the broker has answered or closed the first ones. */
     private static void send(Flood flood, int port) throws IOException {
         byte[] frame = ByteBufUtil.getBytes(FrameEncoder.request(
-                new UnpooledByteBufAllocator(false, true), flood.request(), (short) 1, 1, "flood"));
+                new UnpooledByteBufAllocator(false, true),
+                flood.request(),
+                (short) (flood == Flood.ALL_OFFSETS ? 8 : 1),
+                1,
+                "flood"));
         List<RawConnection> connections = new ArrayList<>();
         try {
             for (int i = 0; i < flood.connections; i++) {
                 connections.add(new RawConnection(port));
             }
             connections.forEach(connection -> unlessClosed(() -> connection.sendBytes(frame)));
-            connections.forEach(connection -> unlessClosed(connection::receiveFrame));
+            // Joins that take turns would each wait for a rebalance.
+            connections.stream().limit(AWAITED).forEach(connection -> unlessClosed(connection::receiveFrame));
         } finally {
             for (RawConnection connection : connections) {
                 connection.close();

@@ -1,0 +1,53 @@
+package io.flotilla.broker.dispatch;
+
+import io.flotilla.wire.message.ApiMessage;
+import io.flotilla.wire.message.ConsumerGroupDescribeRequest;
+import io.flotilla.wire.message.DescribeGroupsRequest;
+import io.flotilla.wire.message.DescribeProducersRequest;
+import io.flotilla.wire.message.DescribeShareGroupOffsetsRequest;
+import io.flotilla.wire.message.DescribeTransactionsRequest;
+import io.flotilla.wire.message.ListGroupsRequest;
+import io.flotilla.wire.message.ListIdleGroupsRequest;
+import io.flotilla.wire.message.ListTransactionsRequest;
+import io.flotilla.wire.message.OffsetFetchRequest;
+import io.flotilla.wire.message.ShareGroupDescribeRequest;
+import io.flotilla.wire.message.StreamsGroupDescribeRequest;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The requests that gather stored state from several partitions. However short such a request is, it holds the parts of its response
+ * until the slowest partition has answered. Tools send them, and producers and consumers do not.
+ */
+@NullMarked
+final class Gatherings {
+    private Gatherings() {}
+
+    static boolean includes(ApiMessage request) {
+        return request instanceof ListGroupsRequest
+                || request instanceof ListIdleGroupsRequest
+                || request instanceof ListTransactionsRequest
+                || request instanceof DescribeProducersRequest
+                || subjects(request).size() > 1;
+    }
+
+    /** The groups or transactions that a request describes. */
+    private static List<?> subjects(ApiMessage request) {
+        if (request instanceof OffsetFetchRequest offsets) {
+            return offsets.groups();
+        } else if (request instanceof DescribeGroupsRequest classic) {
+            return classic.groups();
+        } else if (request instanceof ConsumerGroupDescribeRequest consumers) {
+            return consumers.groupIds();
+        } else if (request instanceof ShareGroupDescribeRequest queues) {
+            return queues.groupIds();
+        } else if (request instanceof StreamsGroupDescribeRequest streams) {
+            return streams.groupIds();
+        } else if (request instanceof DescribeShareGroupOffsetsRequest progress) {
+            return progress.groups();
+        } else if (request instanceof DescribeTransactionsRequest transactions) {
+            return transactions.transactionalIds();
+        }
+        return List.of();
+    }
+}
