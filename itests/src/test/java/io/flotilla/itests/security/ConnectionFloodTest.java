@@ -17,6 +17,7 @@ import io.flotilla.wire.message.OffsetFetchRequest;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,7 @@ final class ConnectionFloodTest {
             for (int i = 0; i < flood.connections; i++) {
                 connections.add(new RawConnection(port));
             }
-            connections.forEach(connection -> unlessClosed(() -> connection.sendBytes(frame)));
+            connections.forEach(connection -> unlessClosed(() -> connection.sendFrame(frame)));
             // Joins that take turns would each wait for a rebalance.
             connections.stream().limit(AWAITED).forEach(connection -> unlessClosed(connection::receiveFrame));
         } finally {
@@ -138,6 +139,8 @@ final class ConnectionFloodTest {
     private static void unlessClosed(Step step) {
         try {
             step.run();
+        } catch (SocketTimeoutException silent) {
+            throw new AssertionError("the broker neither answered nor closed the connection", silent);
         } catch (IOException closed) {
             // The broker may close a connection whose request does not fit.
         }
