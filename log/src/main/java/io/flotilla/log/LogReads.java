@@ -160,7 +160,9 @@ final class LogReads {
         Segment segment = state.segments().get(number);
         long offset = raftEntries.offsetAfter(wanted.fromIndex() - 1);
         SequentialReads.Place place = wanted.withRaftEntries() ? null : sequential.find(offset);
-        FileRange range = range(number, startOf(segment, offset, place));
+        // The file also has most of the tail, so a reader that starts before the tail need not stop there.
+        FileRange range =
+                range(segment, startOf(segment, offset, place), log.tail().writtenBytes(segment, log.durableIndex()));
         LogReader.Request request = new LogReader.Request(
                 offset,
                 raftEntries.runBefore(wanted.fromIndex(), segment.baseIndex()),
@@ -392,15 +394,13 @@ final class LogReads {
 
     /** Adds what is to be searched in a segment's file, unless all that is in memory. */
     private void addRange(List<FileRange> ranges, int segment, long start) {
-        FileRange range = range(segment, start);
+        FileRange range = range(log.state().segments().get(segment), start, fileEnd(segment));
         if (range.end() > Math.max(0, start)) {
             ranges.add(range);
         }
     }
 
-    private FileRange range(int number, long start) {
-        Segment segment = log.state().segments().get(number);
-        long end = fileEnd(number);
+    private FileRange range(Segment segment, long start, long end) {
         boolean closed = segment.index() == null && end == segment.size();
         return new FileRange(store.files().directory(), segment.baseOffset(), start, end, closed);
     }

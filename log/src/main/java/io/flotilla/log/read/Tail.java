@@ -52,6 +52,14 @@ public final class Tail {
         return get(0).position();
     }
 
+    /** How many bytes of a segment its file has: all before the first chunk that is not durable. */
+    public long writtenBytes(Segment segment, long durableIndex) {
+        int pending = find(durableIndex + 1);
+        return pending < size && get(pending).segment() == segment
+                ? get(pending).position()
+                : segment.size();
+    }
+
     /** Holds the entries of this index and later ones. */
     public boolean covers(long index) {
         return size > 0 && index >= firstIndex();

@@ -326,7 +326,8 @@ final class FetchPart {
         if (result instanceof ReadResult.Batches batches) {
             records = batches.bytes();
             full = batches.full();
-            if (records.isReadable() && !full) {
+            // A read also stops at the end of a segment, and before what this replica has yet to write.
+            if (records.isReadable() && found.replica().offsets().offsetAfter(batches.lastIndex()) >= readableEnd) {
                 wanted.mark(offset(), readableBytes - records.readableBytes());
             }
             return isLoneEmptyBatch() ? 0 : records.readableBytes();

@@ -138,6 +138,15 @@ class WaitingFetchTest extends FetchFixture {
     }
 
     @Test
+    void aFetchThatStartsBeforeTheCachedRecordsGetsThemToo() {
+        for (int i = 0; i < 8; i++) {
+            cluster.produce(leader, Batches.of("x".repeat(100_000)));
+        }
+        assertThat(records(only(fetch(request(topic(TOPIC, from(0))).minBytes(800_000)))))
+                .hasSize(8);
+    }
+
+    @Test
     void whatIsThereWhenTimeIsUpIsReturnedThoughItIsTooLittle() {
         cluster.produce(leader, Batches.of("a"));
         CompletableFuture<FetchResponse> answer =
