@@ -27,7 +27,10 @@ public final class RemoteReads {
     /** Read-ahead gets half of them, which should keep its connections busy. */
     private static final int MIN_CHUNKS_IN_BUFFER = 32;
 
-    private static final long INDEX_CACHE_BYTES = 16 << 20;
+    private static final long MAX_INDEX_CACHE_BYTES = 16 << 20;
+
+    /** No pool counts the indexes, so on a small heap they get at most the heap divided by this. */
+    private static final int HEAP_PER_INDEX_CACHE = 32;
 
     private final EventLoop loop;
     private final ByteBufAllocator allocator;
@@ -54,7 +57,9 @@ public final class RemoteReads {
         int threads = config.get(RemoteStorageProperties.READER_THREADS);
         this.chunkBytes = (int) Math.min(MAX_CHUNK_BYTES, bufferBytes / MIN_CHUNKS_IN_BUFFER);
         ObjectReader reader = new ObjectReader(store);
-        this.indexes = new ObjectIndexes(reader, INDEX_CACHE_BYTES, environment.clock(), metrics.downloadedBytes());
+        long indexBytes =
+                Math.min(MAX_INDEX_CACHE_BYTES, environment.memory().sizeBytes(Pool.Area.HEAP) / HEAP_PER_INDEX_CACHE);
+        this.indexes = new ObjectIndexes(reader, indexBytes, environment.clock(), metrics.downloadedBytes());
         memory.setLimit(bufferBytes);
         this.buffer = new ChunkBuffer(
                 memory,
