@@ -58,7 +58,7 @@ public final class Dispatcher {
         this.clock = clock;
         this.budget = new RequestBudget(limits.memory().pool(Pool.REQUESTS));
         this.responses = new ResponseMemory(limits.memory().pool(Pool.RESPONSES), clock);
-        this.heap = new RequestHeap(limits.memory().sizeBytes(Pool.Area.HEAP));
+        this.heap = new RequestHeap(limits.memory());
         this.largeRequests = new LargeRequests(this, heap, limits.memory(), largeRequestLoop, clock);
         metrics.requestBytesInFlight.follow(budget::used);
     }

@@ -23,14 +23,14 @@ final class Exchange {
     private final ByteBuf frame;
 
     private final int frameBytes;
-    private final long keptBytes;
+    private final int keptBytes;
     private final boolean large;
     private final long arrivedNanos;
     /** Null until the request is answered. */
     private Reply reply;
 
     /** What the {@link RequestHeap} counts for the request until it is answered. */
-    private long heapBytes;
+    private int heapBytes;
 
     /** Whether it has a place among the running {@link Gatherings}. */
     private boolean gathers;
@@ -58,7 +58,7 @@ final class Exchange {
         this.arrivedNanos = arrivedNanos;
         if (large || route.keepsFrame()) {
             this.frame = frame;
-            this.keptBytes = Slices.retainedBytes(frame);
+            this.keptBytes = (int) Math.min(Integer.MAX_VALUE, Slices.retainedBytes(frame));
         } else {
             this.frame = null;
             this.keptBytes = 0;
@@ -113,7 +113,7 @@ final class Exchange {
         return keptBytes;
     }
 
-    long heapBytes() {
+    int heapBytes() {
         return heapBytes;
     }
 
@@ -121,7 +121,7 @@ final class Exchange {
         return gathers;
     }
 
-    void setHeap(long bytes, boolean gathering) {
+    void setHeap(int bytes, boolean gathering) {
         heapBytes = bytes;
         gathers = gathering;
     }

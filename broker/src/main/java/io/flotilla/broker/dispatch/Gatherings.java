@@ -28,6 +28,7 @@ final class Gatherings {
                 || request instanceof ListIdleGroupsRequest
                 || request instanceof ListTransactionsRequest
                 || request instanceof DescribeProducersRequest
+                || request instanceof DescribeShareGroupOffsetsRequest
                 || subjects(request).size() > 1;
     }
 
@@ -43,8 +44,6 @@ final class Gatherings {
             return queues.groupIds();
         } else if (request instanceof StreamsGroupDescribeRequest streams) {
             return streams.groupIds();
-        } else if (request instanceof DescribeShareGroupOffsetsRequest progress) {
-            return progress.groups();
         } else if (request instanceof DescribeTransactionsRequest transactions) {
             return transactions.transactionalIds();
         }

@@ -81,7 +81,9 @@ final class KafkaConnection implements ConnectionHandler {
     private long bytesInFlight;
 
     private boolean reading = true;
-    private boolean closed;
+    /** The loop of large requests reads it too. */
+    private volatile boolean closed;
+
     private Principal principal;
     private Groups groups = Groups.NONE;
     private boolean paused;
@@ -355,6 +357,7 @@ final class KafkaConnection implements ConnectionHandler {
                 exchange,
                 context,
                 body,
+                () -> closed,
                 reply -> throttle.answered(exchange, steer(exchange, context, reply)),
                 nanos -> connection.loop().dispatch(() -> throttle.addWork(nanos)));
         dispatcher.largeRequests().answer(request, peer).whenComplete((reply, failure) -> connection

@@ -2,6 +2,7 @@ package io.flotilla.broker.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import io.flotilla.broker.dispatch.RequestHeap.Decoded;
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.Connection;
 import io.flotilla.broker.env.EventLoop;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -53,6 +55,7 @@ final class LargeRequests {
      * A request that is still encoded.
      *
      * @param body valid until the request is answered
+     * @param isClosed whether the connection has closed, on any thread
      * @param charge applies the quotas to the reply, on the connection's loop
      * @param worked gets the nanoseconds that decoding, the handler's first step and encoding took, on any thread
      */
@@ -61,6 +64,7 @@ final class LargeRequests {
             Exchange exchange,
             RequestContext context,
             ByteBuf body,
+            BooleanSupplier isClosed,
             UnaryOperator<Reply> charge,
             LongConsumer worked) {
         Route route() {
@@ -155,30 +159,32 @@ final class LargeRequests {
         if (kind == LargeRequestKind.READ) {
             return startAnySize(kind, request);
         }
-        ApiMessage message = heap.readConcurrent(
+        Decoded decoded = heap.readConcurrent(
                 request.route(), request.body().duplicate(), request.version(), MAX_CONCURRENT_ELEMENTS);
-        return message == null
+        return decoded == null
                 ? inTurn(LargeRequestKind.READ, request, () -> startAnySize(kind, request))
-                : encoded(request, handle(request, message));
+                : handle(request, decoded);
     }
 
     private CompletableFuture<Reply> startAnySize(LargeRequestKind kind, Request request) {
         // A join would keep the only turn for a whole rebalance.
         int maxElements = kind == LargeRequestKind.JOIN ? MAX_CONCURRENT_ELEMENTS : maxWriteElements;
-        ApiMessage message = readAlone(request, kind.isWrite() ? maxElements : ElementLimit.MOST);
-        return encoded(
-                request,
-                message == null
-                        ? CompletableFuture.completedFuture(refuse(request, maxElements))
-                        : handle(request, message));
+        Decoded decoded = readAlone(request, kind.isWrite() ? maxElements : ElementLimit.MOST);
+        return decoded == null ? refuse(request, maxElements) : handle(request, decoded);
     }
 
-    private @Nullable ApiMessage readAlone(Request request, int maxElements) {
+    private @Nullable Decoded readAlone(Request request, int maxElements) {
         return heap.readAlone(request.route(), request.body().duplicate(), request.version(), maxElements);
     }
 
-    private CompletableFuture<Reply> handle(Request request, ApiMessage message) {
-        return dispatcher.answer(request.route(), request.context(), message, request.body());
+    private CompletableFuture<Reply> handle(Request request, Decoded decoded) {
+        // Otherwise clients that time out and retry would keep the turns busy with answers that nobody reads.
+        if (request.isClosed().getAsBoolean() && Gatherings.includes(decoded.message())) {
+            return CompletableFuture.completedFuture(new Reply.None());
+        }
+        CompletableFuture<Reply> answer =
+                dispatcher.answer(request.route(), request.context(), decoded.message(), request.body());
+        return heap.hold(decoded, encoded(request, answer));
     }
 
     /** Part of the turn, because a response takes as much heap as its request until it is encoded. */
@@ -196,16 +202,15 @@ final class LargeRequests {
                 : CompletableFuture.failedFuture(failure);
     }
 
-    private Reply refuse(Request request, int maxElements) {
+    private CompletableFuture<Reply> refuse(Request request, int maxElements) {
         Route route = request.route();
         // Kafka's controller uses the first code for too large a change. Each element repeats the short text.
         ErrorCode error = route.onController() ? ErrorCode.POLICY_VIOLATION : ErrorCode.INVALID_REQUEST;
         String message = "Over " + maxElements + " list elements; split the request";
-        return Dispatcher.failure(
-                route,
-                request.context(),
-                requireNonNull(readAlone(request, ElementLimit.MOST)),
-                new ApiException(error, message));
+        Decoded decoded = requireNonNull(readAlone(request, ElementLimit.MOST));
+        Reply refusal =
+                Dispatcher.failure(route, request.context(), decoded.message(), new ApiException(error, message));
+        return heap.hold(decoded, encoded(request, CompletableFuture.completedFuture(refusal)));
     }
 
     /** Otherwise the connection's loop would decode a forwarded response, for its throttle time and error codes. */

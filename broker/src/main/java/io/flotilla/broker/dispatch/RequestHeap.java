@@ -2,14 +2,16 @@ package io.flotilla.broker.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import io.flotilla.broker.memory.MemoryPlan;
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.request.Route;
-import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.ApiMessage;
 import io.flotilla.wire.message.ElementLimit;
 import io.flotilla.wire.message.MalformedMessageException;
 import io.netty.buffer.ByteBuf;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Bounds the heap that clients' decoded requests take until they are answered. A request that does not fit stays encoded, and takes turns
  * with the {@link LargeRequests}. Each {@link LargeRequestKind} has a budget of its own, so requests that wait delay no other kind.
  *
- * <p>The budgets lie in the heap's headroom, not in a pool, because requests must run however much state the pools hold. Thread-safe.
+ * <p>Requests must run however much state the pools hold, so they have no pool. Together they take at most the heap that the pools
+ * {@linkplain MemoryPlan#requestHeapBytes leave}, which can be far less than the sum of the budgets. Thread-safe.
  */
 @NullMarked
 final class RequestHeap {
@@ -49,13 +52,17 @@ final class RequestHeap {
     /** Has every kind. */
     private final Map<LargeRequestKind, AtomicLong> usedBytes = new EnumMap<>(LargeRequestKind.class);
 
+    private final AtomicLong largeBytes = new AtomicLong();
     private final AtomicLong responseBytes = new AtomicLong();
     private final Semaphore gatherings = new Semaphore(MAX_GATHERINGS);
+    private final MemoryPlan memory;
     private final long budgetBytes;
     private final long maxConcurrentBytes;
     private final long maxBytes;
 
-    RequestHeap(long heapBytes) {
+    RequestHeap(MemoryPlan memory) {
+        long heapBytes = memory.sizeBytes(Pool.Area.HEAP);
+        this.memory = memory;
         this.budgetBytes = Math.max(MIN_LIMIT_BYTES, heapBytes / BUDGET_PARTS);
         this.maxConcurrentBytes = Math.max(MIN_LIMIT_BYTES, heapBytes / CONCURRENT_PARTS);
         this.maxBytes = Math.max(MIN_LIMIT_BYTES, heapBytes / MAX_PARTS);
@@ -64,28 +71,81 @@ final class RequestHeap {
         }
     }
 
-    /** Decodes a request that may run beside others. Returns null and consumes nothing if it has too many elements or bytes. */
+    /** A large request, and the heap that it takes until it is answered. */
+    record Decoded(ApiMessage message, long bytes) {}
+
+    /** Decodes a request that may run beside others. Returns null if it has too many elements or bytes, or does not fit beside them. */
     @Nullable
-    ApiMessage readConcurrent(Route route, ByteBuf body, short version, int maxElements) {
-        return read(route, body, version, new ElementLimit().reset(maxElements, maxConcurrentBytes));
+    Decoded readConcurrent(Route route, ByteBuf body, short version, int maxElements) {
+        return readWithin(freeBytes(), route, body, version, new ElementLimit().reset(maxElements, maxConcurrentBytes));
     }
 
     /**
      * Decodes a request that runs alone.
      *
      * @return null if it has too many elements
-     * @throws MalformedMessageException if it has too many bytes besides records, or more elements than any request may have
+     * @throws MalformedMessageException if it does not fit the free heap, has too many bytes besides records, or has more elements than
+     *     any request may have
      */
     @Nullable
-    ApiMessage readAlone(Route route, ByteBuf body, short version, int maxElements) {
+    Decoded readAlone(Route route, ByteBuf body, short version, int maxElements) {
+        long free = Math.max(budgetBytes, freeBytes());
         ElementLimit limit = new ElementLimit().reset(maxElements, maxBytes);
-        ApiMessage request = read(route, body, version, limit);
+        Decoded request = readWithin(free, route, body, version, limit);
         if (request == null && (limit.elements() <= maxElements || maxElements >= ElementLimit.MOST)) {
             throw new MalformedMessageException(
-                    "%s has over %d list elements, or over %d bytes besides records (1/%d of the heap); split the request"
-                            .formatted(route.api().title(), ElementLimit.MOST, maxBytes, MAX_PARTS));
+                    "%s has over %d list elements, has over %d bytes besides records (1/%d of the heap), or needs more than the %d MiB of heap that are free; split the request"
+                            .formatted(route.api().title(), ElementLimit.MOST, maxBytes, MAX_PARTS, free >> 20));
         }
         return request;
+    }
+
+    /** Counts a large request until its answer is complete. */
+    <R> CompletableFuture<R> hold(Decoded request, CompletableFuture<R> answer) {
+        largeBytes.addAndGet(request.bytes());
+        return answer.whenComplete((reply, failure) -> largeBytes.addAndGet(-request.bytes()));
+    }
+
+    private static @Nullable Decoded readWithin(
+            long freeBytes, Route route, ByteBuf body, short version, ElementLimit limit) {
+        LargeRequestKind kind = LargeRequestKind.of(route);
+        // The sender has admitted a forwarded request, and a refusal would close its link to the metadata leader.
+        long allowed = kind == LargeRequestKind.FORWARD ? Long.MAX_VALUE : Math.max(0, freeBytes);
+        limit.lower(allowed / elementBytes(kind), allowed / 2);
+        int bodyBytes = body.readableBytes();
+        ApiMessage request = read(route, body, version, limit);
+        long bytes = estimate(route, limit, bodyBytes);
+        return request == null || bytes > allowed ? null : new Decoded(request, bytes);
+    }
+
+    /** Text can take two bytes for each character. */
+    private static long estimate(Route route, ElementLimit read, int bodyBytes) {
+        LargeRequestKind kind = LargeRequestKind.of(route);
+        long elements = read.elements() * elementBytes(kind);
+        if (kind == LargeRequestKind.JOIN) {
+            return bodyBytes + read.chars() + elements;
+        }
+        boolean onlyText = kind == LargeRequestKind.FETCH || route.api().requestHasRecords();
+        return 2 * (onlyText ? read.chars() : bodyBytes) + elements;
+    }
+
+    private static int elementBytes(LargeRequestKind kind) {
+        return kind == LargeRequestKind.FETCH ? FETCH_ELEMENT_BYTES : ELEMENT_BYTES;
+    }
+
+    /** What the pools and the running requests leave. May be negative. */
+    private long freeBytes() {
+        long free = memory.requestHeapBytes() - largeBytes.get() - responseBytes.get();
+        for (AtomicLong ofKind : usedBytes.values()) {
+            free -= ofKind.get();
+        }
+        return free;
+    }
+
+    /** A small part of each budget stays open on a full heap, so that one kind of request cannot stop the others. */
+    private boolean isSpent(AtomicLong used, long budget) {
+        long bytes = used.get();
+        return bytes >= budget || (bytes >= maxConcurrentBytes && freeBytes() <= 0);
     }
 
     private static @Nullable ApiMessage read(Route route, ByteBuf body, short version, ElementLimit limit) {
@@ -101,7 +161,7 @@ final class RequestHeap {
      * @return false if it counted nothing, because earlier responses have filled their budget
      */
     boolean tryHoldResponse(int encodedBytes) {
-        if (responseBytes.get() >= maxBytes) {
+        if (isSpent(responseBytes, maxBytes)) {
             return false;
         }
         responseBytes.addAndGet((long) RESPONSE_EXPANSION * encodedBytes);
@@ -120,7 +180,7 @@ final class RequestHeap {
     final class Account {
         private final ElementLimit limit = new ElementLimit();
         private long heldBytes;
-        private long lastBytes;
+        private int lastBytes;
         private boolean lastGathers;
 
         private Account() {}
@@ -138,27 +198,16 @@ final class RequestHeap {
             if (request == null) {
                 return request;
             }
-            long bytes = estimate(route.api(), kind, body.readerIndex() - start);
+            long bytes = estimate(route, limit, body.readerIndex() - start);
             boolean gathers = kind == LargeRequestKind.READ && Gatherings.includes(request);
             if ((bytes > FREE_BYTES && isFull(kind)) || (gathers && !gatherings.tryAcquire())) {
                 body.readerIndex(start);
                 return null;
             }
-            lastBytes = bytes;
+            lastBytes = (int) Math.min(Integer.MAX_VALUE, bytes);
             lastGathers = gathers;
-            add(kind, bytes);
+            add(kind, lastBytes);
             return request;
-        }
-
-        /** Text can take two bytes for each character. */
-        private long estimate(ApiKey api, LargeRequestKind kind, int bodyBytes) {
-            if (kind == LargeRequestKind.FETCH) {
-                return 2 * limit.chars() + limit.elements() * FETCH_ELEMENT_BYTES;
-            }
-            if (kind == LargeRequestKind.JOIN) {
-                return bodyBytes + limit.chars() + limit.elements() * ELEMENT_BYTES;
-            }
-            return 2 * (api.requestHasRecords() ? limit.chars() : bodyBytes) + limit.elements() * ELEMENT_BYTES;
         }
 
         /** Passes what {@link #readIfSmall} counted last to the request's exchange, which must be {@linkplain #release released}. */
@@ -185,8 +234,7 @@ final class RequestHeap {
 
         private boolean isFull(LargeRequestKind kind) {
             // Joins get more, because all members of a group must wait in its rebalance together.
-            return requireNonNull(usedBytes.get(kind)).get()
-                    >= (kind == LargeRequestKind.JOIN ? maxBytes : budgetBytes);
+            return isSpent(requireNonNull(usedBytes.get(kind)), kind == LargeRequestKind.JOIN ? maxBytes : budgetBytes);
         }
     }
 }

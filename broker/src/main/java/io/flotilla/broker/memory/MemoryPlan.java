@@ -106,6 +106,11 @@ public final class MemoryPlan {
         return maxUsedBytes(heapBytes) - usedBytes(Area.HEAP);
     }
 
+    /** Returns the heap that the pools leave to running requests: the unused heap and a third of the headroom. May be negative. */
+    public long requestHeapBytes() {
+        return unusedHeapBytes() + heapBytes / MIN_HEADROOM_DIVISOR / 3;
+    }
+
     /** Returns one line for the log, with each pool's guaranteed size and maximum. */
     public String describe(Area area) {
         return (sizeBytes(area) >> 20) + " MiB, of which the pools share " + (sharedBytes(area) >> 20) + ": "

@@ -170,6 +170,62 @@ final class RequestHeapTest extends DispatcherFixture {
     }
 
     @Test
+    void aLongListClosesItsConnectionOnlyWhileItDoesNotFitBesideThePools() {
+        long state = fillThePools();
+        assertThat(describe(200_000, "g").isClosed()).isTrue();
+        assertThat(describes.asked).isEmpty();
+
+        memory.pool(Pool.GROUPS).add(-state);
+        describe(200_000, "g");
+        assertThat(describes.asked).hasSize(1);
+    }
+
+    @Test
+    void aListOfOrdinaryLengthRunsHoweverMuchThePoolsHold() {
+        memory.pool(Pool.GROUPS).add(memory.sizeBytes(Pool.Area.HEAP));
+        describe(25_000, "g");
+
+        assertThat(describes.asked).hasSize(1);
+    }
+
+    @Test
+    void allKindsShareWhatFullPoolsLeave() {
+        fillThePools();
+        describe(45_000, "g");
+        for (int i = 0; i < 4; i++) {
+            connect().request(produceOf(ELEMENTS), PRODUCE, 1);
+        }
+        runBothLoops();
+        client.request(produceOf(1), PRODUCE, 1);
+        assertThat(produces.asked).as("two that fit, and the small one").hasSize(3);
+
+        describes.answer(0, DescribeGroupsResponse.builder().build());
+        runBothLoops();
+        assertThat(produces.asked).hasSize(4);
+    }
+
+    @Test
+    void aListingWhoseClientHasLeftLosesItsTurn() {
+        describe(20_000, "g");
+        describe(20_000, "left").drop();
+        describe(20_000, "stays");
+        for (int i = 0; i < 2; i++) {
+            describes.answer(i, DescribeGroupsResponse.builder().build());
+            runBothLoops();
+        }
+
+        assertThat(describes.asked).hasSize(2);
+        assertThat(connections.get(connections.size() - 1).responses()).isEqualTo(1);
+    }
+
+    /** Leaves 14 MiB to requests. Returns the bytes that it added. */
+    private long fillThePools() {
+        long bytes = memory.unusedHeapBytes();
+        memory.pool(Pool.GROUPS).add(bytes);
+        return bytes;
+    }
+
+    @Test
     void recordsAreNoText() {
         client.request(produce(40 << 20), PRODUCE, 1);
 

@@ -32,6 +32,12 @@ public final class ElementLimit {
         return this;
     }
 
+    /** Lowers each limit that is higher. */
+    public void lower(long maxElements, long maxChars) {
+        this.max = (int) Math.min(max, maxElements);
+        this.maxChars = Math.min(this.maxChars, maxChars);
+    }
+
     /** The elements so far, including those of a list that exceeded the limit. */
     public long elements() {
         return elements;
