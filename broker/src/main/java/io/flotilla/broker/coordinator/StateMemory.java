@@ -98,6 +98,11 @@ public final class StateMemory {
         return pool.isConfigured() ? belowLimit : Math.min(belowLimit, unused + 2 * minReserveBytes);
     }
 
+    /** Returns how much heap one response may take with copies of the state. */
+    public long copyableBytes() {
+        return Math.max(minReserveBytes, unusedHeapBytes.getAsLong());
+    }
+
     /** Returns whether the state takes memory that other pools may claim, so that its coordinators must watch {@link #mustEvict}. */
     public boolean isOverdrawn() {
         return usedBytes() > pool.limitBytes() || unusedHeapBytes.getAsLong() < 0;

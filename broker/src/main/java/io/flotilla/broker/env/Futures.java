@@ -46,12 +46,18 @@ public final class Futures {
      */
     public static <A, T> CompletableFuture<List<T>> gatherInSlices(
             Executor loop, List<A> items, Function<A, CompletableFuture<T>> ask) {
-        if (items.size() <= SLICE_ITEMS) {
+        return gatherInSlices(loop, items, SLICE_ITEMS, ask);
+    }
+
+    /** Like the shorter form, with slices of {@code size} items. */
+    public static <A, T> CompletableFuture<List<T>> gatherInSlices(
+            Executor loop, List<A> items, int size, Function<A, CompletableFuture<T>> ask) {
+        if (items.size() <= size) {
             return gather(items, ask);
         }
         CompletableFuture<List<T>> all = CompletableFuture.completedFuture(new ArrayList<>(items.size()));
-        for (int from = 0; from < items.size(); from += SLICE_ITEMS) {
-            List<A> slice = items.subList(from, Math.min(items.size(), from + SLICE_ITEMS));
+        for (int from = 0; from < items.size(); from += size) {
+            List<A> slice = items.subList(from, Math.min(items.size(), from + size));
             all = all.thenComposeAsync(
                     answers -> gather(slice, ask).thenApplyAsync(more -> append(answers, more), loop), loop);
         }

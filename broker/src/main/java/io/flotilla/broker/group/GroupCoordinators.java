@@ -79,6 +79,11 @@ public final class GroupCoordinators extends Coordinators<GroupMachine> {
         return heap.holdRequest(bytes, () -> submit(groupId, command));
     }
 
+    /** Returns how much heap one response may take with copies of groups' state. */
+    public long copyableBytes() {
+        return heap.copyableBytes();
+    }
+
     /** Returns the counters of rebalances. */
     public SeriesSource rebalanceSeries() {
         return rebalances;

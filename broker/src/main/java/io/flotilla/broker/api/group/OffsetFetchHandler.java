@@ -10,6 +10,7 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.AnswerLimit;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
@@ -61,8 +62,25 @@ public final class OffsetFetchHandler implements Handler<OffsetFetchRequest, Off
         // Consumers name their partitions, and never wait for a turn.
         var fetched = asked.stream().allMatch(group -> group.topics() != null)
                 ? Futures.gatherInSlices(context.loop(), asked, fetch)
-                : coordinators.copyEach(context.loop(), asked, OffsetFetchRequest.Group::groupId, fetch);
+                : copyEach(context, asked, fetch);
         return fetched.thenApply(groups -> response(context, request, groups));
+    }
+
+    private CompletableFuture<List<OffsetFetchResponse.Group>> copyEach(
+            RequestContext context,
+            List<OffsetFetchRequest.Group> groups,
+            Function<OffsetFetchRequest.Group, CompletableFuture<OffsetFetchResponse.Group>> fetch) {
+        AnswerLimit limit = new AnswerLimit(coordinators.copyableBytes());
+        return coordinators.copyEach(
+                context.loop(),
+                groups,
+                OffsetFetchRequest.Group::groupId,
+                group -> limit.ask(
+                        () -> fetch.apply(group),
+                        found -> found.topics().stream()
+                                .mapToLong(topic -> topic.partitions().size())
+                                .sum(),
+                        () -> failed(group, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.request.Access;
+import io.flotilla.broker.request.AnswerLimit;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.Repeats;
 import io.flotilla.broker.request.RequestContext;
@@ -38,6 +39,10 @@ public final class DescribeShareGroupOffsetsHandler
         implements Handler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> {
     private static final int LAG_SINCE = 1;
     private static final UUID NO_TOPIC_ID = new UUID(0, 0);
+    private static final String NO_HEAP = "The response does not fit the broker's heap. Ask for fewer groups at once.";
+
+    /** Until its answer is built, a group takes more heap here than at its coordinator. */
+    private static final int GROUPS_AT_ONCE = 32;
 
     private final ShareGroupCalls groups;
     private final ShareOffsets offsets;
@@ -66,11 +71,24 @@ public final class DescribeShareGroupOffsetsHandler
     public CompletableFuture<DescribeShareGroupOffsetsResponse> handle(
             RequestContext context, DescribeShareGroupOffsetsRequest request) {
         var asked = new Repeats().limit(request.groups(), DescribeShareGroupOffsetsRequest.Group::groupId);
-        return Futures.gatherInSlices(context.loop(), asked, group -> groups.ifEnabled(
-                                () -> offsets.list(group.groupId()))
-                        .thenCompose(positions -> describe(context, group, positions))
-                        .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(group, error, message))))
+        AnswerLimit limit = groups.newAnswerLimit();
+        return Futures.gatherInSlices(
+                        context.loop(),
+                        asked,
+                        GROUPS_AT_ONCE,
+                        group -> limit.ask(
+                                () -> describe(context, group),
+                                found -> found.topics().stream()
+                                        .mapToLong(topic -> topic.partitions().size())
+                                        .sum(),
+                                () -> refused(group, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, NO_HEAP)))
                 .thenApply(described -> new DescribeShareGroupOffsetsResponse(0, described));
+    }
+
+    private CompletableFuture<Group> describe(RequestContext context, DescribeShareGroupOffsetsRequest.Group group) {
+        return groups.ifEnabled(() -> offsets.list(group.groupId()))
+                .thenCompose(positions -> describe(context, group, positions))
+                .exceptionally(ShareGroupCalls.refusal((error, message) -> refused(group, error, message)));
     }
 
     private CompletableFuture<Group> describe(

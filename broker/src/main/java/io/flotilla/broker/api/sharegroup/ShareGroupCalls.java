@@ -6,6 +6,7 @@ import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.group.share.ShareGroups;
 import io.flotilla.broker.internaltopic.FeatureGate;
+import io.flotilla.broker.request.AnswerLimit;
 import io.flotilla.broker.security.Principal;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.List;
@@ -67,6 +68,10 @@ public final class ShareGroupCalls {
         return failure -> response.apply(
                 CoordinatorException.errorOf(failure),
                 String.valueOf(Futures.cause(failure).getMessage()));
+    }
+
+    AnswerLimit newAnswerLimit() {
+        return new AnswerLimit(coordinators.copyableBytes());
     }
 
     /** Describes each group; see {@link GroupCoordinators#copyEach}. */
