@@ -8,11 +8,11 @@ import io.flotilla.client.connection.BrokerConnection;
 import io.flotilla.itests.harness.RawConnection;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeGroupsRequest;
+import io.flotilla.wire.message.ElementLimit;
 import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.ListGroupsRequest;
 import io.flotilla.wire.message.ListTransactionsRequest;
 import io.flotilla.wire.message.MetadataRequest;
-import io.flotilla.wire.message.OffsetFetchRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ShareFetchRequest;
 import io.flotilla.wire.record.Compression;
@@ -92,27 +92,37 @@ final class ConnectionFloods {
     }
 
     static void unreadResponses(FloodedCluster cluster) {
-        List<OffsetFetchRequest.Group> groups = new StateReader(cluster, BROKER)
-                .groups().stream()
-                        .filter(id -> id.startsWith("run-"))
-                        .map(id -> OffsetFetchRequest.Group.builder()
-                                .groupId(id)
-                                .topics(null)
-                                .build())
-                        .toList();
-        cluster.sendUnread(
-                BROKER, 50, n -> OffsetFetchRequest.builder().groups(groups).build());
+        List<String> groups = new StateReader(cluster, BROKER).groups();
+        cluster.sendUnread(BROKER, 1, n -> StateReader.allOffsets(mention(groups, "run-", 10)));
+        cluster.sendUnread(BROKER, 1, n -> StateReader.allShareOffsets(mention(groups, "share-", 10)));
+        cluster.sendUnread(BROKER, 50, n -> StateReader.allOffsets(mention(groups, "run-", 1)));
         cluster.sendUnread(BROKER, 20, n -> ListGroupsRequest.builder().build());
         cluster.sendUnread(BROKER, 20, n -> ListTransactionsRequest.builder().build());
         cluster.sendUnread(
                 BROKER, 100, n -> MetadataRequest.builder().topics(null).build());
     }
 
+    private static List<String> mention(List<String> groups, String prefix, int times) {
+        return groups.stream()
+                .filter(id -> id.startsWith(prefix))
+                .flatMap(id -> Collections.nCopies(times, id).stream())
+                .toList();
+    }
+
+    /** The first lists fit a full heap, and keep the turn busy while the longer ones arrive. */
     static void longLists(FloodedCluster cluster) {
-        List<String> groups = IntStream.range(0, 200_000).mapToObj(n -> "g" + n).toList();
-        DescribeGroupsRequest request = new DescribeGroupsRequest(groups, false);
+        DescribeGroupsRequest fitting = describe(cluster.count(32, 300));
+        cluster.sendUnread(BROKER, 8, n -> fitting);
+        DescribeGroupsRequest longest = describe(ElementLimit.MOST);
+        cluster.sendUnread(BROKER, 1, n -> longest);
+        DescribeGroupsRequest longer = describe(200_000);
         cluster.inParallel(
-                Collections.nCopies(cluster.count(4, 2_000_000), () -> cluster.sendUnread(BROKER, 1, n -> request)));
+                Collections.nCopies(cluster.count(4, 2_000_000), () -> cluster.sendUnread(BROKER, 1, n -> longer)));
+    }
+
+    private static DescribeGroupsRequest describe(int groups) {
+        return new DescribeGroupsRequest(
+                IntStream.range(0, groups).mapToObj(n -> "g" + n).toList(), false);
     }
 
     static void partialRequests(FloodedCluster cluster) throws IOException {

@@ -4,6 +4,7 @@ import static io.flotilla.itests.memory.FloodedCluster.BROKERS;
 import static io.flotilla.itests.memory.FloodedCluster.WIDE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.itests.harness.Await;
@@ -29,6 +30,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EveryPoolTest {
     private static final Set<String> SKIP =
             Set.of(System.getProperty("flotilla.floods.skip", "").split(","));
+
+    /** The pools that their flood always fills, and that count a refusal then. The others drain as they fill, or count none. */
+    private static final Set<Pool> REFUSING = Set.of(
+            Pool.GROUPS,
+            Pool.TRANSACTIONAL_IDS,
+            Pool.METADATA,
+            Pool.PRODUCERS,
+            Pool.FETCHES,
+            Pool.FETCH_SESSIONS,
+            Pool.SHARE_SESSIONS,
+            Pool.PARTIAL_REQUESTS);
+
     private FloodedCluster cluster;
 
     /** What the coordinators held once they were full. */
@@ -47,7 +60,7 @@ class EveryPoolTest {
             step("the start", unused -> prepare());
             for (Flood flood : Flood.values()) {
                 if (!SKIP.contains(flood.name())) {
-                    step(flood.name(), flood.action);
+                    step(flood.name(), unused -> fill(flood));
                 }
                 if (flood == Flood.LONG_IDS) {
                     Await.untilAsserted(() -> stored = count());
@@ -74,6 +87,16 @@ class EveryPoolTest {
         Await.until("the coordinators have even leaders", () -> Stream.of(
                         TopicNames.CONSUMER_OFFSETS, TopicNames.TRANSACTION_STATE)
                 .allMatch(cluster::hasEvenLeaders));
+    }
+
+    private void fill(Flood flood) throws Exception {
+        flood.action.run(cluster);
+        for (Pool pool : REFUSING) {
+            if (Flood.filling(pool).orElseThrow() == flood) {
+                Await.until(pool.label() + " has reached its limit", () -> BROKERS.stream()
+                        .anyMatch(broker -> cluster.pools(broker).get(pool).hasRefused()));
+            }
+        }
     }
 
     private void readEverything() throws Exception {

@@ -225,7 +225,7 @@ final class FloodedCluster implements AutoCloseable {
     }
 
     /** Runs requests that a full broker may refuse by closing the connection. */
-    static void mayBeClosed(Runnable requests) {
+    private static void mayBeClosed(Runnable requests) {
         try {
             requests.run();
         } catch (ClientException closed) {

@@ -27,11 +27,12 @@ import io.flotilla.wire.message.ShareGroupDescribeRequest;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Reads all that the floods stored on one broker, as clients and monitoring do. */
 record StateReader(FloodedCluster cluster, int broker) {
-    /** An admin client names all groups of a broker in one request. This many keep the test's own heap small. */
-    private static final int IDS_PER_REQUEST = 500;
+    /** So many of the longest ids fit a full heap, so the broker must answer. */
+    private static final int IDS_PER_REQUEST = 100;
 
     /** How many groups and transactional ids brokers list. */
     record Counts(int groups, int ids) {
@@ -50,13 +51,8 @@ record StateReader(FloodedCluster cluster, int broker) {
     }
 
     void readEverything() throws Exception {
-        Await.untilAsserted(this::count);
-        List<String> groups = groups();
-        for (int from = 0; from < groups.size(); from += IDS_PER_REQUEST) {
-            readGroups(groups.subList(from, Math.min(groups.size(), from + IDS_PER_REQUEST)));
-        }
-        List<String> ids = ids();
-        ask(new DescribeTransactionsRequest(ids.subList(Math.max(0, ids.size() - IDS_PER_REQUEST), ids.size()), false));
+        Await.untilAsserted(() -> inParts(groups(), this::readGroups));
+        Await.untilAsserted(() -> inParts(ids(), ids -> ask(new DescribeTransactionsRequest(ids, false))));
         ask(ListIdleGroupsRequest.builder().build());
         ask(new DescribeProducersRequest(
                 List.of(new DescribeProducersRequest.Topic(WIDE, cluster.partitionsLedBy(broker, WIDE)))));
@@ -68,21 +64,35 @@ record StateReader(FloodedCluster cluster, int broker) {
         assertThat(cluster.processes.scrape(broker)).contains("flotilla_memory_pool_used_bytes");
     }
 
+    private static void inParts(List<String> ids, Consumer<List<String>> read) {
+        for (int from = 0; from < ids.size(); from += IDS_PER_REQUEST) {
+            read.accept(ids.subList(from, Math.min(ids.size(), from + IDS_PER_REQUEST)));
+        }
+    }
+
     private void readGroups(List<String> groups) {
         ask(new DescribeGroupsRequest(groups, false));
         ask(new ConsumerGroupDescribeRequest(groups, false));
         ask(new ShareGroupDescribeRequest(groups, false));
-        ask(OffsetFetchRequest.builder()
+        ask(allOffsets(groups));
+        ask(allShareOffsets(groups));
+    }
+
+    static OffsetFetchRequest allOffsets(List<String> groups) {
+        return OffsetFetchRequest.builder()
                 .groups(groups.stream()
                         .map(id -> OffsetFetchRequest.Group.builder()
                                 .groupId(id)
                                 .topics(null)
                                 .build())
                         .toList())
-                .build());
-        ask(new DescribeShareGroupOffsetsRequest(groups.stream()
+                .build();
+    }
+
+    static DescribeShareGroupOffsetsRequest allShareOffsets(List<String> groups) {
+        return new DescribeShareGroupOffsetsRequest(groups.stream()
                 .map(id -> new DescribeShareGroupOffsetsRequest.Group(id, null))
-                .toList()));
+                .toList());
     }
 
     private void seekByTime() {
@@ -125,8 +135,9 @@ record StateReader(FloodedCluster cluster, int broker) {
                 .toList();
     }
 
+    /** Retries, because a broker that is still full of requests may close the connection. */
     private void ask(ApiRequest<?> request) {
-        FloodedCluster.mayBeClosed(() -> call(request));
+        Await.untilAsserted(() -> call(request));
     }
 
     private <R extends ApiMessage> R call(ApiRequest<R> request) {
