@@ -104,15 +104,32 @@ public final class FrameEncoder {
 
     /** Releases the records in a message but the first few; of one that cannot be written, those that writing gets to. */
     private static void release(Message message, short version, int spared) {
-        int[] seen = {0};
         try {
-            message.write(Unpooled.buffer(), version, (out, records) -> {
-                if (seen[0]++ >= spared) {
-                    records.release();
-                }
-            });
+            message.write(Unpooled.buffer(), version, new Releaser(spared));
         } catch (UnwritableMessageException e) {
             // The caller hears of it when it encodes the message.
+        }
+    }
+
+    /** Keeps no output: a message that did not fit the direct memory may not fit the heap either. */
+    private static final class Releaser implements RecordsSink {
+        private int spared;
+
+        Releaser(int spared) {
+            this.spared = spared;
+        }
+
+        @Override
+        public void accept(ByteBuf out, ByteBuf records) {
+            out.clear();
+            if (spared-- <= 0) {
+                records.release();
+            }
+        }
+
+        @Override
+        public boolean discardsOutput() {
+            return true;
         }
     }
 

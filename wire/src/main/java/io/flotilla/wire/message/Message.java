@@ -37,6 +37,8 @@ public interface Message {
 
     /** Like {@link #write(ByteBuf, short)}, but hands the bytes of {@code records} fields to {@code sink}. */
     default void write(ByteBuf out, short version, RecordsSink sink) {
-        write(out, version);
+        if (!sink.discardsOutput()) {
+            write(out, version);
+        }
     }
 }

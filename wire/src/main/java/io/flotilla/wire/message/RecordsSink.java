@@ -14,4 +14,9 @@ public interface RecordsSink {
 
     /** Called once per {@code records} field that is not null, in order, after its length was written to {@code out}. */
     void accept(ByteBuf out, ByteBuf records);
+
+    /** Whether the caller discards the output, so that a message without records need not write anything. */
+    default boolean discardsOutput() {
+        return false;
+    }
 }

@@ -3,8 +3,10 @@ package io.flotilla.wire.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.flotilla.wire.ScarceAllocator;
 import io.flotilla.wire.message.FetchResponse;
+import io.flotilla.wire.message.ListGroupsResponse;
 import io.flotilla.wire.message.MetadataResponse;
 import io.flotilla.wire.message.PeerFrameRequest;
 import io.flotilla.wire.message.ResponseHeader;
@@ -13,7 +15,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +113,22 @@ class FrameEncoderTest {
         ByteBuf[] records = {records(100), records(10_000)};
         FrameEncoder.release(fetch(records), FETCH_VERSION);
         assertThat(records).allMatch(one -> one.refCnt() == 0);
+    }
+
+    @Test
+    void aListingThatRunsOutOfDirectMemoryIsNotCopiedToTheHeap() {
+        var group =
+                ListGroupsResponse.Group.builder().groupId("g".repeat(30_000)).build();
+        var listing = ListGroupsResponse.builder()
+                .groups(Collections.nCopies(1_000, group))
+                .build();
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThatThrownBy(() -> FrameEncoder.response(new ScarceAllocator(0), listing, (short) 0, 1))
+                .isInstanceOfAny(OutOfMemoryError.class, IndexOutOfBoundsException.class);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(listing.size((short) 0));
     }
 
     private static FetchResponse fetch(ByteBuf... records) {
