@@ -28,6 +28,7 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.record.TransactionMarker;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -189,6 +190,13 @@ public abstract class Coordinators<S extends CoordinatorMachine> {
                         .mapToLong(MachineHost::heapBytes)
                         .sum();
         return copies.run(stateBytes, loop, () -> Futures.gatherInSlices(loop, items, ask));
+    }
+
+    /** Like the longer form, for keys. All mentions of a key share one answer, so a request gets at most one copy of the state. */
+    public final <R> CompletableFuture<List<R>> copyEach(
+            Executor loop, List<String> keys, Function<String, CompletableFuture<R>> ask) {
+        Map<String, CompletableFuture<R>> asked = new HashMap<>();
+        return copyEach(loop, keys, key -> key, key -> asked.computeIfAbsent(key, ask));
     }
 
     private <R> CompletableFuture<List<R>> readActive(Function<S, Outcome<R>> command) {

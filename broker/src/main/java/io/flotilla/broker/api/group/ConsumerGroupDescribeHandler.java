@@ -47,7 +47,6 @@ public final class ConsumerGroupDescribeHandler
                 .copyEach(
                         context.loop(),
                         Repeats.limit(request.groupIds()),
-                        id -> id,
                         id -> describe(id, context.permissions(), request.includeAuthorizedOperations()))
                 .thenApply(groups -> new ConsumerGroupDescribeResponse(0, groups));
     }

@@ -30,7 +30,6 @@ public final class DescribeGroupsHandler implements Handler<DescribeGroupsReques
                 .copyEach(
                         context.loop(),
                         Repeats.limit(request.groups()),
-                        id -> id,
                         id -> GroupCalls.part(
                                 coordinators.read(id, machine -> machine.describe(id)),
                                 found -> found == null

@@ -77,6 +77,6 @@ public final class ShareGroupCalls {
     /** Describes each group; see {@link GroupCoordinators#copyEach}. */
     <R> CompletableFuture<List<R>> copyEach(
             Executor loop, List<String> ids, Function<String, CompletableFuture<R>> describe) {
-        return coordinators.copyEach(loop, ids, id -> id, describe);
+        return coordinators.copyEach(loop, ids, describe);
     }
 }

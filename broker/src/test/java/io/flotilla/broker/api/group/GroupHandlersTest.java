@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.group.TestCoordinators;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.request.RequestContext;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;
@@ -311,6 +312,20 @@ class GroupHandlersTest {
             assertThat(none.errorCode()).isEqualTo(version < 6 ? 0 : ErrorCode.GROUP_ID_NOT_FOUND.code());
             assertThat(none.authorizedOperations()).isEqualTo(version < 6 ? 3400 : Integer.MIN_VALUE);
         }
+    }
+
+    @Test
+    void allMentionsOfAGroupShareOneDescription() {
+        member(9);
+        var response = new DescribeGroupsHandler(apis.bed.groups)
+                .handle(
+                        new RequestContext(apis.bed.loop, (short) 5, "me", "127.0.0.1", 1, 0, false),
+                        new DescribeGroupsRequest(List.of("g", "none", "g"), false));
+        apis.bed.loop.run();
+
+        List<DescribeGroupsResponse.Group> groups = response.join().groups();
+        assertThat(groups).extracting(DescribeGroupsResponse.Group::groupId).containsExactly("g", "none", "g");
+        assertThat(groups.get(2)).isSameAs(groups.get(0));
     }
 
     @Test
