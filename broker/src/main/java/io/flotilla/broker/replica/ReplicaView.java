@@ -138,7 +138,7 @@ public abstract class ReplicaView implements LedPartition {
         return leaderId;
     }
 
-    /** Whether the leader has ordered this follower to send its consumers back, because it lags or its broker is unfit. */
+    /** Whether this follower sends its consumers to the leader, because it lags, its link is congested or its broker is unfit. */
     public final boolean redirectsConsumers() {
         return redirectsConsumers;
     }

@@ -61,6 +61,9 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     /** A paused shard resumes only at a tick, and may make up for the time that it lost by that. */
     private static final long COPY_BURST_MS = 2L * Shard.TICK_MS;
 
+    /** A link with a longer round trip counts as congested. */
+    private static final long CONGESTED_MS = 2_000;
+
     private final int nodeId;
     private final Clock clock;
     private final long heartbeatMs;
@@ -79,6 +82,7 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
     private final @Nullable RemoteReads remoteReads;
     private final ReplicaMetrics metrics;
     private long lastBeatMs;
+    private NodeSet congested = NodeSet.EMPTY;
     private long copyBytesPerSecond = Long.MAX_VALUE;
 
     /** The links as the users of one lane see them. */
@@ -86,6 +90,11 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         @Override
         public boolean send(int node, ByteBuf frame) {
             return peers.send(node, lane, frame);
+        }
+
+        @Override
+        public boolean sendAhead(int node, ByteBuf frame) {
+            return peers.send(node, Peers.MAIN, frame);
         }
 
         @Override
@@ -314,6 +323,12 @@ public final class Shards implements Peers.Listener, NodeMonitor.Listener, Liven
         }
         lastBeatMs = now;
         monitor.tick(now);
+        // A heartbeat waits up to one interval for its acknowledgement, which stays the latest for another.
+        NodeSet slow = monitor.slowerThan(CONGESTED_MS + 2 * heartbeatMs, now);
+        if (!slow.equals(congested)) {
+            congested = slow;
+            shards.forEach(shard -> shard.loop().execute(() -> shard.host().setCongested(slow)));
+        }
     }
 
     private long nowMs() {

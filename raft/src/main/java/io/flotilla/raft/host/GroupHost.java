@@ -72,6 +72,7 @@ public final class GroupHost {
     private final LinkThrottle linkThrottle;
     private final OpenGroupsNotices openNotices;
     private NodeSet unfit = NodeSet.EMPTY;
+    private NodeSet congested = NodeSet.EMPTY;
     private Runnable onBusy = () -> {};
     private boolean turnsScheduled;
 
@@ -356,11 +357,21 @@ public final class GroupHost {
      */
     public void setUnfit(NodeSet nodes) {
         unfit = nodes;
-        List.copyOf(groups.values()).forEach(RaftGroup::fitnessChanged);
+        List.copyOf(groups.values()).forEach(RaftGroup::brokersChanged);
     }
 
     NodeSet unfit() {
         return unfit;
+    }
+
+    /** Names the brokers whose messages take seconds. No follower serves consumers across such a link, on either end. */
+    public void setCongested(NodeSet nodes) {
+        congested = nodes;
+        List.copyOf(groups.values()).forEach(RaftGroup::brokersChanged);
+    }
+
+    boolean isCongested(int node) {
+        return congested.contains(node);
     }
 
     boolean isUp(int node) {

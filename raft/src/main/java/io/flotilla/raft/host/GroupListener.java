@@ -73,7 +73,7 @@ public interface GroupListener {
     /** Passes the leader's {@link GroupStorage#committedLogStart} to a full follower, whose log may end before it. */
     default void logStartCommitted(long logStart) {}
 
-    /** The leader has ordered this follower to send its consumers there, or that order has ended. */
+    /** This follower must send its consumers to the leader, or may serve them again. */
     default void redirectsConsumers(boolean redirects) {}
 
     /** A message of another node's was dropped because of what is in it. */

@@ -25,6 +25,9 @@ final class LocalConsumers {
 
     private int term;
 
+    /** What the listener last heard. */
+    private boolean redirects;
+
     /** A commit has come since the last fetch, the first of them at {@link #unreadSinceNanos}. */
     private boolean unread;
 
@@ -45,7 +48,7 @@ final class LocalConsumers {
     void fetched() {
         unread = false;
         if (state == Consumers.NONE && core.role() == Role.FOLLOWER && core.leaderId() != RaftCore.NO_NODE) {
-            state = Consumers.SERVED;
+            setState(Consumers.SERVED);
             group.input(core::acknowledge);
         }
     }
@@ -59,7 +62,7 @@ final class LocalConsumers {
             unread = true;
             unreadSinceNanos = now;
         } else if (now - unreadSinceNanos >= GONE_NANOS) {
-            state = Consumers.NONE;
+            setState(Consumers.NONE);
         }
     }
 
@@ -76,14 +79,21 @@ final class LocalConsumers {
             term = newTerm;
             setState(Consumers.NONE);
         }
+        publish();
     }
 
     private void setState(Consumers next) {
-        boolean redirected = state == Consumers.REDIRECTED;
         state = next;
         unread = false;
-        if (redirected != (next == Consumers.REDIRECTED)) {
-            listener.redirectsConsumers(!redirected);
+        publish();
+    }
+
+    /** On a congested link the order would come too late, so the follower does not wait for it. */
+    void publish() {
+        boolean now = state == Consumers.REDIRECTED || (state == Consumers.SERVED && host.isCongested(core.leaderId()));
+        if (now != redirects) {
+            redirects = now;
+            listener.redirectsConsumers(now);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.raft.quorum.NodeSet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
@@ -152,6 +153,17 @@ public final class NodeMonitor {
         SortedMap<Integer, Long> silences = new TreeMap<>();
         nodes.forEach((node, state) -> silences.put(node, state.heard ? nowMs - state.lastAcknowledgedMs : -1));
         return silences;
+    }
+
+    /** The nodes that are up, but have acknowledged nothing that was sent within so many milliseconds. */
+    public NodeSet slowerThan(long roundTripMs, long nowMs) {
+        NodeSet slow = NodeSet.EMPTY;
+        for (Map.Entry<Integer, Node> entry : nodes.entrySet()) {
+            if (entry.getValue().up && nowMs - entry.getValue().lastAcknowledgedMs > roundTripMs) {
+                slow = slow.with(entry.getKey());
+            }
+        }
+        return slow;
     }
 
     /** For each node, how often in the last minute its acknowledgements stopped for half of the timeout and then resumed. */

@@ -71,6 +71,19 @@ public final class Outbox {
         scheduleFlush();
     }
 
+    /** Like {@link #add}, but sends a frame at once that need not wait behind entries. Only for messages whose order does not matter. */
+    void sendAhead(int node, GroupId group, RaftMessage message, ByteBuf payload) {
+        Batch own = new Batch();
+        boolean added = own.add(group, message, payload);
+        ByteBuf frame = own.take();
+        if (!added) {
+            ReferenceCountUtil.release(frame);
+        }
+        if (!added || !transport.sendAhead(node, frame)) {
+            reportLost(node);
+        }
+    }
+
     /** Adds a group to a frame of kind {@link PeerFrame#GROUPS} for this node. Without memory for the frame, it is lost. */
     void announce(int node, byte kind, GroupId group) {
         Batch batch = batchOf(node);

@@ -14,6 +14,11 @@ public interface PeerTransport {
      */
     boolean send(int node, ByteBuf frame);
 
+    /** Like {@link #send}, but on the connection that carries the heartbeats. The frame may overtake those that were sent before. */
+    default boolean sendAhead(int node, ByteBuf frame) {
+        return send(node, frame);
+    }
+
     /** Bytes sent to the node that wait for the link to take them; 0 when there is no link, or nothing ever waits. */
     default long pendingBytes(int node) {
         return 0;

@@ -222,10 +222,10 @@ public final class RaftGroup implements LeaderControl {
         driver.consumers().fetched();
     }
 
-    /** The set of {@linkplain GroupHost#setUnfit unfit brokers} has changed. */
-    void fitnessChanged() {
-        if (!driver.readReplicas().isEmpty()) {
-            input(() -> {});
+    /** The set of {@linkplain GroupHost#setUnfit unfit} or {@linkplain GroupHost#setCongested congested} brokers has changed. */
+    void brokersChanged() {
+        if (!driver.readReplicas().isEmpty() || driver.consumers().state() != FollowerReport.Consumers.NONE) {
+            input(driver.consumers()::publish);
         }
     }
 

@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of a leader's followers serve consumers (KIP-392). A follower qualifies while it is in sync, keeps up with the commits
- * and is on a fit broker. The leader alone decides, both where consumers go and when they come back, so no two replicas pass a consumer
- * back and forth.
+ * and is on a fit broker. The leader decides both where consumers go and when they come back, so no two replicas pass a consumer back
+ * and forth. If even heartbeats are late, both ends of the link see that, and the follower needs no order.
  *
- * <p>The order to redirect consumers, or to serve them again, is the one-byte payload of a {@link CommitNotice}. Brokers up to 0.7.0
- * ignore it and report no consumers. This affects only timing: every replica serves only committed records. Used on the group's loop only.
+ * <p>The order to redirect consumers, or to serve them again, is the one-byte payload of a {@link CommitNotice} that bypasses the
+ * entries. Brokers up to 0.7.0 ignore it and report no consumers. This affects only timing: every replica serves only committed records.
+ * Used on the group's loop only.
  */
 @NullMarked
 final class ReadReplicas {
@@ -134,14 +135,14 @@ final class ReadReplicas {
     }
 
     private boolean qualifies(int node) {
-        return core.lagNanos(node) <= MAX_LAG_NANOS && !host.unfit().contains(node);
+        return core.lagNanos(node) <= MAX_LAG_NANOS && !host.unfit().contains(node) && !host.isCongested(node);
     }
 
     private void sendOrder(Follower follower) {
         if (core.peersUp().contains(follower.node)) {
             long commit = core.commitIndex();
             ByteBuf order = Unpooled.copyBoolean(follower.redirects);
-            outbox.add(follower.node, group.id(), new CommitNotice(core.term(), commit, core.termAt(commit)), order);
+            outbox.sendAhead(follower.node, group.id(), new CommitNotice(core.term(), commit, core.termAt(commit)), order);
         }
     }
 

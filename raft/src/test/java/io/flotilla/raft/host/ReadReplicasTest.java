@@ -158,6 +158,19 @@ class ReadReplicasTest extends ThreeBrokers {
     }
 
     @Test
+    void onACongestedLinkBothEndsActWithoutAMessage() {
+        fetchFrom(3);
+        cluster.node(3).host.setCongested(NodeSet.of(2));
+        assertThat(member(3).redirects).as("another link").isFalse();
+        cluster.node(3).host.setCongested(NodeSet.of(1));
+        cluster.node(1).host.setCongested(NodeSet.of(3));
+        assertThat(member(3).redirects).isTrue();
+        assertThat(choose(3)).isEqualTo(RaftCore.NO_NODE);
+        cluster.node(3).host.setCongested(NodeSet.EMPTY);
+        assertThat(member(3).redirects).isFalse();
+    }
+
+    @Test
     void anOrderEndsWithItsLeader() {
         fetchFrom(3);
         cluster.node(1).host.setUnfit(NodeSet.of(3));

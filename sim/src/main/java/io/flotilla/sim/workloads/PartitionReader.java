@@ -111,6 +111,11 @@ public final class PartitionReader {
         return partition;
     }
 
+    /** Whether the reader's metadata names this leader. */
+    boolean knowsLeader(int broker) {
+        return directory.leader(partition) == broker;
+    }
+
     boolean readsCommitted() {
         return reads == Reads.COMMITTED_ANYWHERE;
     }

@@ -39,6 +39,10 @@ final class RackRoute {
         return preferred == NONE ? leader : preferred;
     }
 
+    boolean prefersFollower() {
+        return preferred != NONE;
+    }
+
     /** The broker that sent the latest records, or -1. */
     int source() {
         return source;
