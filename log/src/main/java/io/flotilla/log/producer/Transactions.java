@@ -25,6 +25,9 @@ public final class Transactions {
     /** In place of a marker's offset: an uncommitted entry has cleared the transaction. */
     private static final long ABANDONED = -1;
 
+    /** Overestimates a record's size. That costs a waiting fetch one early read, while too few bytes would keep it waiting. */
+    private static final long UNKNOWN_RECORD_BYTES = 1 << 20;
+
     /** A transaction that is not decided. */
     static final class Undecided {
         final long producerId;
@@ -36,14 +39,16 @@ public final class Transactions {
 
         private long markerOffset = NO_MARKER;
 
-        /** The log's appended bytes before the first batch. One that began before the log was opened may be arbitrarily far back. */
-        private long bytesBefore = Long.MIN_VALUE / 2;
+        /** The log's appended bytes before the first batch. */
+        private long bytesBefore;
 
         private Undecided(long producerId, long firstOffset, long startedMs) {
             this.producerId = producerId;
             this.firstOffset = firstOffset;
             this.startedMs = startedMs;
             this.lastBatchOffset = firstOffset;
+            // Stands if it began before the log was opened: far before all known counts, and far from its neighbours.
+            this.bytesBefore = Long.MIN_VALUE / 2 + firstOffset * UNKNOWN_RECORD_BYTES;
         }
     }
 

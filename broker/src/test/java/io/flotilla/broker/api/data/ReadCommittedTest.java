@@ -103,6 +103,23 @@ class ReadCommittedTest extends FetchFixture {
     }
 
     @Test
+    void aFetchThatWaitsForManyBytesWakesWhenOneOfTwoTransactionsFromBeforeARestartEnds() {
+        transactions.write(7, 0, 0, "x".repeat(10_000));
+        transactions.write(8, 0, 0, "open");
+        cluster.awaitEqualReplicas();
+        cluster.stopAll();
+        cluster.startAll();
+        handler = handler(cluster.awaitLeader());
+        CompletableFuture<FetchResponse> waiting = fetch(request(topic(TOPIC, from(0)))
+                .isolationLevel(READ_COMMITTED)
+                .minBytes(5_000)
+                .maxWaitMs(60_000));
+        assertThat(waiting).isNotDone();
+        transactions.end(new TransactionMarker(7, (short) 0, true, 3), 1);
+        assertThat(records(only(waiting))).hasSize(1);
+    }
+
+    @Test
     void listOffsetsEndsAtTheLastStableOffset() {
         cluster.produce(leader, Batches.at(1, "before"));
         transactions.write(7, 0, 0, "open");
