@@ -184,7 +184,7 @@ public final class Compaction {
                     compactor.bytesWritten());
             if (compactor.unreadableBatches() > 0) {
                 LOG.warn(
-                        "{}: not compacting {} batches, because their producer sent records that cannot be decoded",
+                        "{}: not compacting {} batches, because their records cannot be decoded or would take over 64 MiB",
                         replica.name(),
                         compactor.unreadableBatches());
             }

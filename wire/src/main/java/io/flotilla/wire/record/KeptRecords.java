@@ -8,8 +8,11 @@ import java.util.BitSet;
  * compression stay, so it takes the same place in a log and says the same of its producer.
  */
 public final class KeptRecords {
-    /** The kept records may take this much more than twice the batch. Their producer may have compressed far better than we do. */
-    private static final long MAX_GROWTH_BYTES = 16 << 20;
+    /**
+     * The kept records may take this much more than twice the batch, because their producer may have compressed far better than we do. It
+     * covers all that a compacted topic accepts: a batch that kept a deleted record would outlive that record's tombstone.
+     */
+    private static final long MAX_GROWTH_BYTES = 65 << 20;
 
     private KeptRecords() {}
 

@@ -16,6 +16,9 @@ final class RewrittenRecords {
     /** Twice the default of {@code max.message.bytes}. */
     static final int MAX_GATHERED_BYTES = 2 << 20;
 
+    /** Larger output is measured first and then reserved at once, because a buffer that grows holds its bytes twice. */
+    private static final int MAX_UNRESERVED_BYTES = 16 << 20;
+
     /** Writes the records uncompressed, the same ones each time. */
     interface Source {
         void writeTo(OutputStream out) throws IOException;
@@ -45,11 +48,20 @@ final class RewrittenRecords {
 
     /** Compresses them to the end of a buffer, and returns their size. If that exceeds {@code maxBytes}, the buffer may lack some. */
     long compressTo(ByteBuf out, Compression codec, int level, long maxBytes) {
+        int start = out.writerIndex();
         if (plainBytes <= MAX_GATHERED_BYTES) {
-            int start = out.writerIndex();
             codec.compress(gathered, out, level);
             return (long) out.writerIndex() - start;
         }
+        long size = stream(out, codec, level, Math.min(maxBytes, MAX_UNRESERVED_BYTES));
+        if (size <= MAX_UNRESERVED_BYTES || size > maxBytes) {
+            return size;
+        }
+        out.writerIndex(start).ensureWritable(Math.toIntExact(size));
+        return stream(out, codec, level, maxBytes);
+    }
+
+    private long stream(ByteBuf out, Compression codec, int level, long maxBytes) {
         Capped compressed = new Capped(out, maxBytes);
         try (OutputStream plain = new BufferedOutputStream(codec.writer(compressed, level, plainBytes))) {
             source.writeTo(plain);

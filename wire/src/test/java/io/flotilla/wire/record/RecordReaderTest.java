@@ -210,23 +210,38 @@ final class RecordReaderTest {
     }
 
     @Test
-    void compactionDoesNotInflateABatchThatOnlyALongWindowShrinks() {
-        byte[] value = new byte[GIANT_BYTES];
+    void compactionRewritesABatchThatOnlyALongWindowShrinks() {
+        RecordBatch batch = repeating(GIANT_BYTES);
+        ByteBuf out = Unpooled.buffer();
+
+        KeptRecords.write(batch, BitSet.valueOf(new long[] {1}), RecordBatch.NO_TIMESTAMP, out);
+
+        assertThat(out.readableBytes()).isGreaterThan(7 * batch.sizeInBytes());
+        assertThat(firstChecksum(new RecordBatch().wrap(out, 0))).isEqualTo(firstChecksum(batch));
+    }
+
+    @Test
+    void compactionDoesNotInflateABatchBeyondWhatACompactedTopicAccepts() {
+        RecordBatch batch = repeating(75 << 20);
+        ByteBuf out = Unpooled.buffer();
+
+        assertThatThrownBy(
+                        () -> KeptRecords.write(batch, BitSet.valueOf(new long[] {1}), RecordBatch.NO_TIMESTAMP, out))
+                .hasMessageContaining("the kept records take over");
+        assertThat(out.readableBytes()).isZero();
+    }
+
+    /** A value that repeats at a distance beyond zstd's default window. */
+    private static RecordBatch repeating(int valueBytes) {
+        int period = 3 << 20;
+        byte[] value = new byte[valueBytes];
         new Random(1).nextBytes(value);
-        int period = GIANT_BYTES / 8;
         for (int at = period; at < value.length; at += period) {
             System.arraycopy(value, 0, value, at, period);
         }
         RecordBatch plain = view(builder(Compression.NONE).append(NOW, null, value));
         try (var context = new ZstdCompressCtx()) {
-            RecordBatch batch =
-                    withRecords(plain, Compression.ZSTD, context.setLong(25).compress(records(plain)));
-            ByteBuf out = Unpooled.buffer();
-
-            assertThatThrownBy(() ->
-                            KeptRecords.write(batch, BitSet.valueOf(new long[] {1}), RecordBatch.NO_TIMESTAMP, out))
-                    .hasMessageContaining("the kept records take over");
-            assertThat(out.readableBytes()).isZero();
+            return withRecords(plain, Compression.ZSTD, context.setLong(25).compress(records(plain)));
         }
     }
 
