@@ -233,8 +233,11 @@ final class RequestHeap {
         }
 
         private boolean isFull(LargeRequestKind kind) {
-            // Joins get more, because all members of a group must wait in its rebalance together.
-            return isSpent(requireNonNull(usedBytes.get(kind)), kind == LargeRequestKind.JOIN ? maxBytes : budgetBytes);
+            // All members of a group must wait in its rebalance together, so joins may take as much as the groups can
+            // hold.
+            long budget =
+                    kind == LargeRequestKind.JOIN ? memory.pool(Pool.GROUPS).maxBytes() : budgetBytes;
+            return isSpent(requireNonNull(usedBytes.get(kind)), budget);
         }
     }
 }

@@ -26,6 +26,8 @@ import io.flotilla.wire.message.FetchRequest;
 import io.flotilla.wire.message.FetchResponse;
 import io.flotilla.wire.message.HeartbeatRequest;
 import io.flotilla.wire.message.HeartbeatResponse;
+import io.flotilla.wire.message.JoinGroupRequest;
+import io.flotilla.wire.message.JoinGroupResponse;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;
 import io.netty.buffer.Unpooled;
@@ -58,11 +60,12 @@ public abstract class DispatcherFixture {
             new TestHandler<>(ApiKey.PRODUCE, error -> null);
     final TestHandler<DescribeGroupsRequest, DescribeGroupsResponse> describes =
             new TestHandler<>(ApiKey.DESCRIBE_GROUPS, error -> null);
+    final TestHandler<JoinGroupRequest, JoinGroupResponse> joins = new TestHandler<>(ApiKey.JOIN_GROUP, error -> null);
     String clusterId;
     final Metrics metrics = new Metrics();
     public final Dispatcher dispatcher = newDispatcher(
             new HandlerTable(
-                    List.of(heartbeats, fetches, produces, describes, new SaslHandshakeHandler()),
+                    List.of(heartbeats, fetches, produces, describes, joins, new SaslHandshakeHandler()),
                     Gatekeeper.OFF,
                     new BrokerIdentity(1, () -> this.clusterId),
                     Optional::empty,

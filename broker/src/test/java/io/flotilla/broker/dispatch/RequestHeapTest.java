@@ -8,6 +8,7 @@ import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.request.TestConnection;
 import io.flotilla.wire.message.DescribeGroupsRequest;
 import io.flotilla.wire.message.DescribeGroupsResponse;
+import io.flotilla.wire.message.JoinGroupRequest;
 import io.flotilla.wire.message.ProduceRequest;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** With 256 MiB of heap, each kind of request has 8 MiB, and one request may have 32 MiB of text. */
 final class RequestHeapTest extends DispatcherFixture {
     private static final int DESCRIBE_GROUPS = 5;
+    private static final int JOIN_GROUP = 4;
     private static final int PRODUCE = 9;
 
     /** Four requests with so many elements fill a budget. */
@@ -85,6 +87,20 @@ final class RequestHeapTest extends DispatcherFixture {
         runBothLoops();
 
         assertThat(produces.asked).hasSize(4 + LargeRequestKind.PARTITION_WRITE.maxRunning());
+    }
+
+    @Test
+    void allMembersOfALargeGroupWaitInItsRebalanceTogether() {
+        var join = JoinGroupRequest.builder()
+                .protocols(List.of(new JoinGroupRequest.Protocol("range", new byte[90_000])))
+                .build();
+        for (int i = 0; i < 800; i++) {
+            connect().request(join, JOIN_GROUP, 1);
+        }
+        runBothLoops();
+
+        assertThat(joins.asked).hasSize(800);
+        joins.asked.forEach(asked -> asked.answer().complete(null));
     }
 
     @Test
