@@ -142,7 +142,8 @@ final class ReadReplicas {
         if (core.peersUp().contains(follower.node)) {
             long commit = core.commitIndex();
             ByteBuf order = Unpooled.copyBoolean(follower.redirects);
-            outbox.sendAhead(follower.node, group.id(), new CommitNotice(core.term(), commit, core.termAt(commit)), order);
+            outbox.sendAhead(
+                    follower.node, group.id(), new CommitNotice(core.term(), commit, core.termAt(commit)), order);
         }
     }
 

@@ -86,7 +86,8 @@ public final class RackConsumer implements Workload {
             returns.clear();
         }
         leader = now;
-        if (now != null && (route.prefersFollower() || reader.knowsLeader(now.broker().id()))) {
+        if (now != null
+                && (route.prefersFollower() || reader.knowsLeader(now.broker().id()))) {
             checkTrail(now);
         } else {
             unread.clear(); // Its search for the leader may wait for silent brokers, with or without a rack.

@@ -35,7 +35,7 @@ public final class DeadLetterProducer implements DeadLetterWriter {
     private static final int TIMEOUT_MS = 5_000;
 
     /** One letter's copy may take one of so many parts of the heap, and so may all unanswered letters before further ones wait. */
-    private static final int HEAP_PARTS = 32;
+    private static final int HEAP_PARTS = 16;
 
     private static final String ENABLE = TopicProperties.DEAD_LETTERS.name();
 
