@@ -83,7 +83,7 @@ public final class Backups {
 
     public void saveCluster(String clusterId, UUID backupId, Revision revision, SavedCluster cluster)
             throws ObjectStoreException {
-        folders.save(clusterFolder(clusterId, backupId), revision, out -> cluster.write(out, Folders.VERSION));
+        folders.saveMessage(clusterFolder(clusterId, backupId), revision, cluster);
     }
 
     /** Reads a cluster's state. Every cluster with a backup id saves that first, so a missing one counts as corrupt. */

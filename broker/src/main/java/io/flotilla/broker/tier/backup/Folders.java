@@ -6,6 +6,7 @@ import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.CorruptObjectException;
+import io.flotilla.wire.message.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -51,6 +52,13 @@ public final class Folders {
         return save(folder, revision, List.of(), writer);
     }
 
+    /** Like the form with a writer, but takes the heap of one copy instead of up to three. */
+    boolean saveMessage(String folder, Revision revision, Message message) throws ObjectStoreException {
+        ByteBuf exact = Unpooled.buffer(HEADER_BYTES + message.size(VERSION));
+        put(folder + revision, encode(exact, VERSION, out -> message.write(out, VERSION)));
+        return deleteBefore(folder, revision);
+    }
+
     boolean save(String folder, Revision revision, List<ListPart> parts, Consumer<ByteBuf> writer)
             throws ObjectStoreException {
         put(
@@ -77,10 +85,14 @@ public final class Folders {
     }
 
     static byte[] encode(short version, Consumer<ByteBuf> writer) {
-        ByteBuf out = Unpooled.buffer().writeInt(MAGIC).writeInt(0).writeShort(version);
+        return encode(Unpooled.buffer(), version, writer);
+    }
+
+    private static byte[] encode(ByteBuf out, short version, Consumer<ByteBuf> writer) {
+        out.writeInt(MAGIC).writeInt(0).writeShort(version);
         writer.accept(out);
         out.setInt(Integer.BYTES, crcOf(out));
-        return ByteBufUtil.getBytes(out);
+        return ByteBufUtil.getBytes(out, 0, out.writerIndex(), /* copy= */ false);
     }
 
     /** Copies a revision of another history to where no save deletes it. */
