@@ -166,7 +166,7 @@ class HealthTest {
         memory.add(new Problem("metadata", false, false, "", "", List.of()));
         assertThat(kinds())
                 .containsExactly(
-                        Kind.COORDINATOR_FULL, Kind.MEMORY_FULL, Kind.COORDINATOR_FILLING, Kind.MEMORY_FILLING);
+                        Kind.COORDINATOR_FULL, Kind.MEMORY_FULL, Kind.MEMORY_FILLING, Kind.COORDINATOR_FILLING);
     }
 
     @Test
