@@ -110,6 +110,7 @@ class DispatcherTest extends DispatcherFixture {
                 .containsExactly(
                         ApiKey.PRODUCE.number(),
                         ApiKey.FETCH.number(),
+                        ApiKey.JOIN_GROUP.number(),
                         ApiKey.HEARTBEAT.number(),
                         ApiKey.DESCRIBE_GROUPS.number(),
                         ApiKey.SASL_HANDSHAKE.number(),
