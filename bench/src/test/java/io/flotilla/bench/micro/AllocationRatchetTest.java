@@ -40,7 +40,8 @@ class AllocationRatchetTest {
         LogBenchmark log = new LogBenchmark();
         log.setUp();
         assertAllocates(1020, log::append);
-        assertAllocates(1430, log::assembleFetch);
+        // Includes a BatchHeader for each batch, which lets reads from memory and from files share one selection.
+        assertAllocates(1480, log::assembleFetch);
         log.tearDown();
     }
 
