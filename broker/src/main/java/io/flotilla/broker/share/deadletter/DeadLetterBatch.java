@@ -19,9 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Builds one batch from the first of a list of dead letters, as many as fit. Used once; not thread-safe. */
 final class DeadLetterBatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterBatch.class);
+
     /** Bounds the lengths and deltas of one record. */
     private static final int RECORD_OVERHEAD_BYTES = 32;
 
@@ -110,6 +114,14 @@ final class DeadLetterBatch implements AutoCloseable {
         addBelow(record.offset());
         if (isNextBelow(record.offset() + 1)) {
             Original original = read(record, copy, maxCopyBytes);
+            if (copy && original.detail() != Detail.HEADERS) {
+                LOG.warn(
+                        "{}-{}: the dead letter for offset {} lacks all or part of its copy, which exceeds {} bytes. Add heap",
+                        origin.topic(),
+                        origin.partition(),
+                        record.offset(),
+                        maxCopyBytes);
+            }
             add(original, original.detail());
         }
     }
