@@ -178,7 +178,7 @@ final class LargeRequests {
     }
 
     private CompletableFuture<Reply> handle(Request request, Decoded decoded) {
-        // Otherwise clients that time out and retry would keep the turns busy with answers that nobody reads.
+        // Otherwise clients that time out and retry would keep the turns busy with responses to closed connections.
         if (request.isClosed().getAsBoolean() && Gatherings.includes(decoded.message())) {
             return CompletableFuture.completedFuture(new Reply.None());
         }

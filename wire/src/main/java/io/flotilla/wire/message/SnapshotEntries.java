@@ -3,7 +3,7 @@ package io.flotilla.wire.message;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
-/** Writes and reads a {@link ClusterSnapshot} one entry at a time, so that nobody holds all its entries and all its bytes at once. */
+/** Writes and reads a {@link ClusterSnapshot} one entry at a time, so that the heap never holds all entries beside all bytes. */
 @NullMarked
 public final class SnapshotEntries {
     private static final short VERSION = 0;

@@ -161,7 +161,7 @@ public final class MetadataBudget {
                 return;
             }
             boolean isOrdinary = kind == Kind.TOPIC_SETTINGS && afterBytes <= ORDINARY_SETTINGS_BYTES;
-            // While even a holder of everything would fit, nobody has to count the holders.
+            // Counting a holder's bytes is costly, so skip it while all used bytes would fit one holder.
             take(bytes, bytes <= 0 || isOrdinary || fits(usedBytes, bytes) || fits(heldBytes(resource), bytes));
         }
 
