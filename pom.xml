@@ -16,19 +16,24 @@
   </licenses>
 
   <modules>
+    <!-- The broker: protocol, consensus, storage, server -->
     <module>wire</module>
     <module>raft</module>
     <module>log</module>
-    <module>s3</module>
-    <module>azure</module>
     <module>broker</module>
-    <module>schemas</module>
-    <module>client</module>
-    <module>console</module>
-    <module>registry</module>
-    <module>iceberg</module>
-    <module>cli</module>
+    <!-- Extensions, which the broker finds as services -->
+    <module>extensions/s3</module>
+    <module>extensions/azure</module>
+    <module>extensions/schemas</module>
+    <module>extensions/registry</module>
+    <module>extensions/iceberg</module>
+    <!-- Tools -->
+    <module>tools/client</module>
+    <module>tools/console</module>
+    <module>tools/cli</module>
+    <!-- The only Java API -->
     <module>testkit</module>
+    <!-- Tests of the whole; profiles add itests/kafka-tests and itests/fuzz -->
     <module>sim</module>
     <module>bench</module>
     <module>itests</module>
@@ -392,7 +397,7 @@
     <profile>
       <id>full</id>
       <modules>
-        <module>kafka-tests</module>
+        <module>itests/kafka-tests</module>
       </modules>
       <properties>
         <excludedGroups/>
@@ -417,7 +422,7 @@
     <profile>
       <id>fuzz</id>
       <modules>
-        <module>fuzz</module>
+        <module>itests/fuzz</module>
       </modules>
       <properties>
         <skipTests>true</skipTests>

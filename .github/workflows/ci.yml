@@ -35,7 +35,7 @@ jobs:
           name: logs
           path: |
             target/ci.log
-            */target/surefire-reports
+            **/target/surefire-reports
 
   platforms:
     strategy:

@@ -65,4 +65,4 @@ jobs:
           name: logs-${{ matrix.part }}
           path: |
             target/ci.log
-            */target/surefire-reports
+            **/target/surefire-reports

@@ -6,6 +6,7 @@
     <groupId>io.flotilla</groupId>
     <artifactId>flotilla</artifactId>
     <version>0.7.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>fuzz</artifactId>
   <name>Flotilla: fuzz</name>

@@ -27,7 +27,7 @@ class ArchitectureDocTest {
             named.add(types.group(1));
         }
         Set<String> known = sourcesIn(
-                "wire", "raft", "log", "s3", "broker", "client", "console", "cli", "testkit", "sim", "itests", "bench");
+                "wire", "raft", "log", "broker", "extensions", "tools", "testkit", "sim", "itests/src", "bench");
 
         assertThat(named).hasSizeGreaterThan(20).isSubsetOf(known);
     }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 class CommandReferenceTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "commands.md");
-    private static final Path EXAMPLES = Path.of("../cli/src/main/resources/io/flotilla/cli/examples.txt");
+    private static final Path EXAMPLES = Path.of("../tools/cli/src/main/resources/io/flotilla/cli/examples.txt");
     private static final List<String> CLUSTER_OPTIONS =
             List.of("--bootstrap-server", "--command-config", "--profile", "--dir");
     private static final Pattern INVOCATION = Pattern.compile("flotilla ([^|)<>]+)");

@@ -15,7 +15,7 @@ class ReferenceTest {
 
     @Test
     void thePropertiesAreDocumented() throws IOException {
-        Path file = Path.of("../docs/reference/configuration.md");
+        Path file = Path.of("../../docs/reference/configuration.md");
         String page = Files.readString(file);
         String table = new RegistryProperties()
                 .properties().stream()

@@ -310,7 +310,7 @@ class RestApiTest {
 
     @Test
     void theReferenceListsTheRegistrysMetrics() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/metrics.md"));
+        String page = Files.readString(Path.of("../../docs/reference/metrics.md"));
         assertThat(namesAndTypes("(?m)^\\| `(flotilla_registry_\\w+)` \\| (\\w+) ", page))
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(

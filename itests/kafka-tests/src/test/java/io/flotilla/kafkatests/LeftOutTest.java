@@ -38,7 +38,7 @@ class LeftOutTest {
     void theManualCountsTheTests() throws URISyntaxException, IOException {
         Map<String, Long> clients = countByKind(clientTests());
         Map<String, Long> streams = countByKind(streamsTests());
-        String page = Files.readString(Path.of("../docs/develop/compatibility.md"));
+        String page = Files.readString(Path.of("../../docs/develop/compatibility.md"));
 
         assertThat(Stream.concat(clients.keySet().stream(), streams.keySet().stream())
                         .map(kind -> "| `%s` | %d | %d |"

@@ -101,8 +101,8 @@ class MirroringTest {
     }
 
     private static void alertsAndPanelsFindTheirSeries() throws IOException {
-        String queries = Files.readString(Path.of("../deploy/prometheus/alerts.yml"))
-                + Files.readString(Path.of("../deploy/grafana/flotilla.json"));
+        String queries = Files.readString(Path.of("../../deploy/prometheus/alerts.yml"))
+                + Files.readString(Path.of("../../deploy/grafana/flotilla.json"));
         List<String> names = Pattern.compile("flotilla_mirror_\\w+|state=\"\\w+\"")
                 .matcher(queries)
                 .results()

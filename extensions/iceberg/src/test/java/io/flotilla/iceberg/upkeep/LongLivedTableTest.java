@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class LongLivedTableTest {
     private static final String PYTHON =
-            System.getenv().getOrDefault("FLOTILLA_ICEBERG_PYTHON", "../itests/target/clients/pyiceberg/bin/python");
+            System.getenv().getOrDefault("FLOTILLA_ICEBERG_PYTHON", "../../itests/target/clients/pyiceberg/bin/python");
     private static final String READ_ROWS = """
             import sys
             from pyiceberg.table import StaticTable
