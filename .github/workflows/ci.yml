@@ -57,7 +57,7 @@ jobs:
           java-version: 25
           cache: maven
       - name: Build, and test the test kit
-        run: mvn -B -ntp -pl sim,testkit -am package -Dtest='FlotillaClusterTest,FaultsTest' -Dsurefire.failIfNoSpecifiedTests=false
+        run: mvn -B -ntp -pl sim,testkit -am package -Dtest='FlotillaClusterTest,InjectedFaultsTest' -Dsurefire.failIfNoSpecifiedTests=false
       - name: Produce and consume
         run: |
           if [[ $RUNNER_OS == Windows ]]; then

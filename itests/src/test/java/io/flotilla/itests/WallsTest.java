@@ -280,7 +280,7 @@ class WallsTest {
 
     /** Handlers, coordinators and the controller, less what serves peers, Raft or the broker's own upkeep. */
     private static final DescribedPredicate<JavaClass> SERVES_CLIENTS = in(Stream.of(
-                            "api request validation txnpartition coordinator internaltopic group txn sharestate controller"
+                            "api objectstore.api request validation txnpartition coordinator internaltopic group txn sharestate controller"
                                     .split(" "))
                     .map(name -> BROKER + "." + name + "..")
                     .toArray(String[]::new))
@@ -337,9 +337,10 @@ class WallsTest {
     }
 
     @Test
-    void noTopLevelPackageOfTheBrokerIsInACycle() {
+    void noPackageOfTheTableOfLayersIsInACycle() {
+        Set<String> listed = layerDepths().keySet();
         assertNoCycles(name -> name.startsWith(BROKER + ".") && !name.equals(BROKER + ".cli")
-                ? SliceIdentifier.of(name.split("\\.", -1)[3])
+                ? SliceIdentifier.of(listedAs(name, listed))
                 : SliceIdentifier.ignore());
     }
 
@@ -488,12 +489,17 @@ class WallsTest {
 
     /** The root package is above all layers. */
     private static int depthOf(String name, Map<String, Integer> depths) {
-        if (name.equals(BROKER) || depths.containsKey(name)) {
-            return depths.getOrDefault(name, 0);
+        return name.equals(BROKER) ? 0 : depths.get(listedAs(name, depths.keySet()));
+    }
+
+    /** Returns the package itself or its nearest parent, whichever the table of layers names. */
+    private static String listedAs(String name, Set<String> listed) {
+        if (listed.contains(name)) {
+            return name;
         }
         String parent = name.substring(0, name.lastIndexOf('.'));
         assertThat(parent).as("%s needs a layer in architecture.md", name).isNotEqualTo(BROKER);
-        return depthOf(parent, depths);
+        return listedAs(parent, listed);
     }
 
     // Time, threads and chance come through the ports, so that a simulation decides them.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * @param primaryDies false if it only loses its clients, so that the link's rounds go on during the failover
  */
 @NullMarked
-record FailoverPlan(
+public record FailoverPlan(
         int primaryBrokers,
         int standbyBrokers,
         long bytesPerSecond,
@@ -26,14 +26,14 @@ record FailoverPlan(
     static final String LINK = "primary";
 
     /** When the standby's metadata leader crashes. */
-    enum Crash {
+    public enum Crash {
         NEVER,
         WHILE_COPYING,
         BEFORE_THE_FAILOVER,
         DURING_THE_FAILOVER
     }
 
-    static FailoverPlan draw(long seed) {
+    public static FailoverPlan draw(long seed) {
         RandomGenerator random = new SplittableRandom(seed);
         return new FailoverPlan(
                 random.nextInt(5) == 0 ? 3 : 1,

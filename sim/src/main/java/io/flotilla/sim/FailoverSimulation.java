@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Runs the {@link Ledger} on a primary, fails over to a standby that lags behind it, and runs the ledger there. */
 @NullMarked
-final class FailoverSimulation {
+public final class FailoverSimulation {
     private static final int PAUSE_MS = 500;
     private static final long NETWORK_BYTES_PER_SECOND = 10 << 20;
 
@@ -54,7 +54,7 @@ final class FailoverSimulation {
     }
 
     /** @param newestOffsets whether the failover leaves the groups' offsets alone, which makes them skip input */
-    static SimResult run(SimOptions options, Variant variant, FailoverPlan plan, boolean newestOffsets) {
+    public static SimResult run(SimOptions options, Variant variant, FailoverPlan plan, boolean newestOffsets) {
         FailoverSimulation run = new FailoverSimulation(options, variant, plan, newestOffsets);
         SimWorld world = run.world;
         SimulationFailure failure =

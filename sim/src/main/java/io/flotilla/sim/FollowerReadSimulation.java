@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * cluster of its own, because the ordinary faults end sooner than a consumer may trail its leader.
  */
 @NullMarked
-final class FollowerReadSimulation {
+public final class FollowerReadSimulation {
     private static final int ONE_SEED_IN = 4;
     private static final String TOPIC = "near";
     private static final int PARTITIONS = 2;
@@ -100,7 +100,7 @@ final class FollowerReadSimulation {
         return options.seed() % ONE_SEED_IN == 1 && options.faults().size() == Fault.values().length;
     }
 
-    static SimResult run(SimOptions options, Variant variant) {
+    public static SimResult run(SimOptions options, Variant variant) {
         FollowerReadSimulation run = new FollowerReadSimulation(options, variant);
         SimulationFailure failure = Simulation.attempt(run.world, run::play, List.of(run.cluster));
         int acknowledged =

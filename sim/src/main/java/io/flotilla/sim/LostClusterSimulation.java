@@ -1,12 +1,12 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.Superseded;
-import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.check.Partition;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.Origin;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Runs the {@link Ledger} through the loss of all disks, and a restore of the empty cluster from the object store. */
 @NullMarked
-final class LostClusterSimulation {
+public final class LostClusterSimulation {
     /** So short that the transactions of several producers overlap. */
     private static final int PAUSE_MS = 400;
 
@@ -43,8 +43,8 @@ final class LostClusterSimulation {
      *
      * @param oldFormat whether the store's lists and offsets lose what format version 8 added, before the restore
      */
-    record Plan(int brokers, Store store, boolean oldFormat) {
-        static Plan draw(long seed) {
+    public record Plan(int brokers, Store store, boolean oldFormat) {
+        public static Plan draw(long seed) {
             RandomGenerator random = new SplittableRandom(~seed);
             return new Plan(
                     random.nextBoolean() ? 1 : 3,
@@ -54,7 +54,7 @@ final class LostClusterSimulation {
     }
 
     /** @param warned whether a restore warned that the offsets may have passed aborted output */
-    record Outcome(SimResult result, boolean warned) {}
+    public record Outcome(SimResult result, boolean warned) {}
 
     private final SimWorld world;
     private final RandomGenerator random;
@@ -85,7 +85,7 @@ final class LostClusterSimulation {
         cluster.all().forEach(broker -> emptyDisks.put(broker, broker.disk().copy()));
     }
 
-    static Outcome run(SimOptions options, Variant variant, Plan plan) {
+    public static Outcome run(SimOptions options, Variant variant, Plan plan) {
         LostClusterSimulation run = new LostClusterSimulation(options, variant, plan);
         SimWorld world = run.world;
         SimulationFailure failure = Simulation.attempt(world, run::play, List.of(run.cluster));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
  * once the disks have grown. It has a cluster of its own, because the ordinary workloads write without regard to space.
  */
 @NullMarked
-final class RebuildSimulation {
+public final class RebuildSimulation {
     private static final int ONE_SEED_IN = 8;
     private static final int PARTITIONS = 12;
     private static final int RECORDS = 4;
@@ -75,7 +75,7 @@ final class RebuildSimulation {
     }
 
     /** @param overrides further properties of all brokers */
-    static SimResult run(SimOptions options, Variant variant, Map<String, String> overrides) {
+    public static SimResult run(SimOptions options, Variant variant, Map<String, String> overrides) {
         RebuildSimulation run = new RebuildSimulation(options, variant, overrides);
         SimWorld world = run.world;
         SimulationFailure failure = Simulation.attempt(world, run::play, List.of(run.cluster));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
  * loss of committed entries. Brokers 1 to 3 of five vote on the metadata, and broker 3 survives.
  */
 @NullMarked
-final class RecoverySimulation {
+public final class RecoverySimulation {
     private static final int ONE_SEED_IN = 4;
     private static final int BROKERS = 5;
     private static final int RESTARTS = 8;
@@ -42,7 +42,7 @@ final class RecoverySimulation {
             "replica.rebuild.delay.ms", "3600000");
 
     /** How the majority is lost, and how it learns of the recovery. */
-    enum Loss {
+    public enum Loss {
         /** Its brokers stop, and return while the survivor is down. The metadata tells them. */
         STOPPED,
         /** Its brokers keep leading behind a network partition, which heals while the survivor is down. */
@@ -88,7 +88,7 @@ final class RecoverySimulation {
         return run(options, variant, Loss.values()[Math.floorMod(options.seed(), Loss.values().length)]);
     }
 
-    static SimResult run(SimOptions options, Variant variant, Loss loss) {
+    public static SimResult run(SimOptions options, Variant variant, Loss loss) {
         RecoverySimulation run = new RecoverySimulation(options, variant, loss);
         SimWorld world = run.world;
         SimulationFailure failure = Simulation.attempt(world, run::play, List.of(run.cluster));

@@ -14,9 +14,9 @@ import org.jspecify.annotations.NullMarked;
  * @param keepsProducers whether the producers run through the restore, against the runbook
  */
 @NullMarked
-record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProducers, Undo undo) {
+public record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProducers, Undo undo) {
     /** What the brokers are restored from. */
-    enum Copies {
+    public enum Copies {
         /** Archives of the visible files after one stop. The hidden files of the later run stay. */
         ARCHIVES,
         SIMULTANEOUS_SNAPSHOTS,
@@ -27,20 +27,20 @@ record RestorePlan(int brokers, Copies copies, Store store, boolean keepsProduce
     }
 
     /** What the topics keep in the object store. */
-    enum Store {
+    public enum Store {
         NOTHING,
         TIERS,
         BACKUPS
     }
 
     /** How the original volumes return. */
-    enum Undo {
+    public enum Undo {
         NEVER,
         TOGETHER,
         ONE_BY_ONE
     }
 
-    static RestorePlan draw(long seed) {
+    public static RestorePlan draw(long seed) {
         RandomGenerator random = new SplittableRandom(~seed);
         int brokers = any(random, List.of(1, 3, 3, 4, 4));
         Copies copies = any(random, List.of(Copies.values()).subList(0, brokers == 1 ? 2 : Copies.values().length));

@@ -41,7 +41,7 @@ import org.jspecify.annotations.NullMarked;
  * no loss of committed entries.
  */
 @NullMarked
-final class RestoreSimulation {
+public final class RestoreSimulation {
     private static final int ONE_SEED_IN = 4;
     private static final int PAUSE_MS = 1_000;
 
@@ -88,7 +88,7 @@ final class RestoreSimulation {
         return run(options, variant, RestorePlan.draw(options.seed()));
     }
 
-    static SimResult run(SimOptions options, Variant variant, RestorePlan plan) {
+    public static SimResult run(SimOptions options, Variant variant, RestorePlan plan) {
         RestoreSimulation run = new RestoreSimulation(options, variant, plan);
         SimWorld world = run.world;
         SimulationFailure failure = Simulation.attempt(world, run::play, List.of(run.cluster));

@@ -1,9 +1,9 @@
 package io.flotilla.sim;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.tier.backup.Superseded;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.check.Partition;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.sim.cluster.SimCluster;

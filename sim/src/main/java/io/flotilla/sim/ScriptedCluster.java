@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The steps that an operator takes in scripted simulations. Each lets time pass until it is done. */
 @NullMarked
-class ScriptedCluster {
+public class ScriptedCluster {
     static final int TIMEOUT_MS = 15_000;
 
     final SimWorld world;
@@ -66,7 +66,7 @@ class ScriptedCluster {
     }
 
     /** Whether a running broker must restart to replace its superseded metadata. */
-    static boolean asksForRestart(SimBroker broker) {
+    public static boolean asksForRestart(SimBroker broker) {
         Replica metadata = broker.broker().replicas().metadata();
         return metadata != null && metadata.isFailed() && metadata.failure().contains("Restart this broker");
     }

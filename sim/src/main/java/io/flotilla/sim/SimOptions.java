@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param unhealed whether every seed leaves a fault unhealed, and not only some
  * @param always those of the faults that every seed draws
  */
-record SimOptions(
+public record SimOptions(
         long seed,
         int brokers,
         Set<Fault> faults,
@@ -25,7 +25,7 @@ record SimOptions(
         boolean mirrors,
         boolean unhealed,
         Set<Fault> always) {
-    SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolean readable) {
+    public SimOptions(long seed, int brokers, Set<Fault> faults, int seconds, boolean readable) {
         this(seed, brokers, faults, seconds, readable, false, false, Set.of());
     }
 
@@ -61,7 +61,7 @@ record SimOptions(
         return new SimOptions(seed, brokers, faults, seconds, readable, mirrors, true, always);
     }
 
-    SimOptions withTrace() {
+    public SimOptions withTrace() {
         return new SimOptions(seed, brokers, faults, seconds, true, mirrors, unhealed, always);
     }
 }

@@ -19,7 +19,7 @@ import java.util.Set;
  * @param excuses those that applied
  * @param notes the newest notes of the trace, if one was asked for
  */
-record SimResult(
+public record SimResult(
         SimOptions options,
         SimulationFailure failure,
         long hash,
@@ -50,7 +50,7 @@ record SimResult(
                 world.trace().notes());
     }
 
-    boolean passed() {
+    public boolean passed() {
         return failure == null;
     }
 }

@@ -68,7 +68,7 @@ import java.util.stream.Stream;
  * Plays one seed: brokers start, topics are made, clients work while faults happen; then everything heals, and the clients must
  * be able to finish. The clients' history and the replicas' logs are checked at the end, everything else all the time.
  */
-final class Simulation {
+public final class Simulation {
     /** Virtual time after which work must be done again once everything has healed. */
     static final int PATIENCE_SECONDS = 60;
 
@@ -161,11 +161,11 @@ final class Simulation {
     }
 
     /** Runs a simulation from its beginning to its end, or to the first thing found wrong. */
-    static SimResult run(SimOptions options) {
+    public static SimResult run(SimOptions options) {
         return run(options, Variant.RIGHT);
     }
 
-    static SimResult run(SimOptions options, Variant variant) {
+    public static SimResult run(SimOptions options, Variant variant) {
         if (options.mirrors()) {
             return MirrorSimulation.run(options, variant);
         }

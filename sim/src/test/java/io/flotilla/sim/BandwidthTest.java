@@ -3,6 +3,7 @@ package io.flotilla.sim;
 import static io.flotilla.sim.world.SimWorld.MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.replica.FloodingProducer;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;
 import org.junit.jupiter.api.AfterEach;

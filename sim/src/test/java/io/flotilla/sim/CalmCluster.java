@@ -38,11 +38,11 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Brokers without faults or workloads, for tests that say themselves what happens. Brokers 1 to 3 vote on the metadata. */
-final class CalmCluster {
-    static final String VOTERS = "1@10.0.0.1:9092,2@10.0.0.2:9092,3@10.0.0.3:9092";
+public final class CalmCluster {
+    public static final String VOTERS = "1@10.0.0.1:9092,2@10.0.0.2:9092,3@10.0.0.3:9092";
 
-    final SimWorld world = new SimWorld(1, new Trace(false));
-    final SimNetwork network = new SimNetwork(world);
+    public final SimWorld world = new SimWorld(1, new Trace(false));
+    public final SimNetwork network = new SimNetwork(world);
     private final SimClient client = new SimClient("client", "10.0.1.1", world, network);
     private final SimClient operator = new SimClient("operator", "10.0.1.2", world, network);
     private final List<SimBroker> brokers = new ArrayList<>();
@@ -52,43 +52,43 @@ final class CalmCluster {
     private Variant variant = Variant.RIGHT;
     private int loops = 1;
 
-    CalmCluster() {
+    public CalmCluster() {
         this(Map.of());
     }
 
     /** @param overrides further properties of all brokers */
-    CalmCluster(Map<String, String> overrides) {
+    public CalmCluster(Map<String, String> overrides) {
         this.overrides = overrides;
     }
 
     /** Brokers that start from now on keep to these rules. */
-    void runWith(Rules rules) {
+    public void runWith(Rules rules) {
         variant = new Variant(rules, UnaryOperator.identity(), Variant.SAFE_DRIFT);
     }
 
     /** Brokers that start from now on are of this variant. */
-    void runAs(Variant newVariant) {
+    public void runAs(Variant newVariant) {
         variant = newVariant;
     }
 
     /** Brokers that start from now on have disks like those of Windows. */
-    void runOnWindows() {
+    public void runOnWindows() {
         variant = Variant.WINDOWS;
     }
 
     /** Brokers that start from now on have this many event loops. */
-    void useLoops(int count) {
+    public void useLoops(int count) {
         loops = count;
     }
 
     /** Gives the brokers that start from now on an object store. */
-    SimObjectStore addObjectStore() {
+    public SimObjectStore addObjectStore() {
         objectStore = new SimObjectStore(world);
         return objectStore;
     }
 
     /** Checks the running brokers from now on, as a simulation does. */
-    void watch() {
+    public void watch() {
         Oracle oracle = new Oracle(world);
         for (SimBroker broker : brokers) {
             Runnable check = () -> oracle.look(broker);
@@ -100,7 +100,7 @@ final class CalmCluster {
     }
 
     /** Starts brokers 1 to {@code size}, and waits until they are ready. */
-    void start(int size) {
+    public void start(int size) {
         for (int id = 1; id <= size; id++) {
             brokers.add(newBroker(id, VOTERS));
         }
@@ -109,7 +109,7 @@ final class CalmCluster {
     }
 
     /** Starts one more broker, which is told that these are the voters. */
-    SimBroker add(String voters) {
+    public SimBroker add(String voters) {
         SimBroker added = newBroker(brokers.size() + 1, voters);
         brokers.add(added);
         added.start();
@@ -117,12 +117,12 @@ final class CalmCluster {
     }
 
     /** Gives a stopped broker an empty disk and its first properties. */
-    void replace(int id) {
+    public void replace(int id) {
         brokers.set(id - 1, newBroker(id, VOTERS));
     }
 
     /** Starts a stopped broker with another {@code controller.quorum.voters}. */
-    void restart(int id, String voters) {
+    public void restart(int id, String voters) {
         SimBroker next = newBroker(id, voters);
         next.disk().restore(broker(id).disk().snapshot());
         brokers.set(id - 1, next);
@@ -130,7 +130,7 @@ final class CalmCluster {
     }
 
     /** Starts a copy of a stopped broker in another subnet, where no voter answers. It can reach this cluster. */
-    SimBroker startCopy(int id) {
+    public SimBroker startCopy(int id) {
         return startCopy(id, VOTERS.replace("10.0.0.", "10.0.2."));
     }
 
@@ -172,17 +172,17 @@ final class CalmCluster {
         return broker;
     }
 
-    SimBroker broker(int id) {
+    public SimBroker broker(int id) {
         return brokers.get(id - 1);
     }
 
     /** The metadata as a broker knows it. */
-    MetadataImage image(int id) {
+    public MetadataImage image(int id) {
         return broker(id).broker().image();
     }
 
     /** Who leads a partition, {@code topic-N}; 0 while nobody does. */
-    int leaderOf(String partition) {
+    public int leaderOf(String partition) {
         return brokers.stream()
                 .filter(broker -> broker.broker() != null)
                 .filter(broker -> broker.broker().replicas().all().stream()
@@ -193,7 +193,7 @@ final class CalmCluster {
     }
 
     /** Lets time pass until something holds. */
-    void runUntil(BooleanSupplier isSo) {
+    public void runUntil(BooleanSupplier isSo) {
         long patience = world.now() + 30 * SimWorld.SECOND;
         while (!isSo.getAsBoolean()) {
             if (world.now() >= patience) {
@@ -207,13 +207,13 @@ final class CalmCluster {
     }
 
     /** Lets time pass. */
-    void run(long millis) {
+    public void run(long millis) {
         long until = world.now() + millis * (SimWorld.SECOND / 1_000);
         runUntil(() -> world.now() >= until);
     }
 
     /** Creates a topic with one partition on these brokers. */
-    void createTopic(String name, Integer... replicas) {
+    public void createTopic(String name, Integer... replicas) {
         var topic = CreateTopicsRequest.Topic.builder()
                 .name(name)
                 .numPartitions(-1)
@@ -231,7 +231,7 @@ final class CalmCluster {
     }
 
     /** Starts to move a topic's first partition to these brokers. */
-    void reassign(String topic, Integer... replicas) {
+    public void reassign(String topic, Integer... replicas) {
         var target = new AlterPartitionReassignmentsRequest.Partition(0, List.of(replicas));
         var move = AlterPartitionReassignmentsRequest.builder()
                 .topics(List.of(new AlterPartitionReassignmentsRequest.Topic(topic, List.of(target))))
@@ -241,23 +241,23 @@ final class CalmCluster {
     }
 
     /** Commits one record, always with the same key. */
-    void append(Replica leader) {
+    public void append(Replica leader) {
         RecordBatchBuilder batch = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT);
         batch.append(-1, "key", "value");
         await(CompletableFuture.completedFuture(batch.build()).thenComposeAsync(leader::append, leader.loop()));
     }
 
     /** Forces the metadata to continue from one broker's copy. */
-    void recoverMetadata(int survivor) {
+    public void recoverMetadata(int survivor) {
         recover(survivor, broker(survivor).broker().replicas().metadata());
     }
 
     /** Forces a group to continue from that broker's replica. */
-    void recover(int survivor, Replica replica) {
+    public void recover(int survivor, Replica replica) {
         recover(survivor, replica, 0);
     }
 
-    void recover(int survivor, Replica replica, int highestTerm) {
+    public void recover(int survivor, Replica replica, int highestTerm) {
         var force = new ForceReplicaRequest(
                 replica.id().topicId(),
                 replica.id().partition(),
@@ -269,7 +269,7 @@ final class CalmCluster {
     }
 
     /** Asks broker 3, and waits for the answer. */
-    <R extends ApiMessage> ErrorCode ask(ApiMessage request, Class<R> type, Function<R, Short> error) {
+    public <R extends ApiMessage> ErrorCode ask(ApiMessage request, Class<R> type, Function<R, Short> error) {
         int newest = ApiKey.of(request.apiKey()).orElseThrow().highestVersion();
         return await(call(3, request, newest, type, answer -> ErrorCode.of(error.apply(answer))));
     }
@@ -279,13 +279,13 @@ final class CalmCluster {
      *
      * @param found what of the answer is wanted
      */
-    <R extends ApiMessage, T> CompletableFuture<T> call(
+    public <R extends ApiMessage, T> CompletableFuture<T> call(
             int broker, ApiMessage request, int version, Class<R> type, Function<R, T> found) {
         return call(client, broker, request, version, type, found);
     }
 
     /** Asks on a connection of its own, so that the request does not wait for earlier ones. */
-    <R extends ApiMessage, T> CompletableFuture<T> callAsOperator(
+    public <R extends ApiMessage, T> CompletableFuture<T> callAsOperator(
             int broker, ApiMessage request, int version, Class<R> type, Function<R, T> found) {
         return call(operator, broker, request, version, type, found);
     }
@@ -305,7 +305,7 @@ final class CalmCluster {
         return answer;
     }
 
-    <T> T await(CompletableFuture<T> answer) {
+    public <T> T await(CompletableFuture<T> answer) {
         runUntil(answer::isDone);
         return answer.join();
     }

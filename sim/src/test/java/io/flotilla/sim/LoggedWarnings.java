@@ -8,11 +8,11 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** Captures what simulated brokers warn of. */
-final class LoggedWarnings {
+public final class LoggedWarnings {
     private LoggedWarnings() {}
 
     /** Returns the warnings of a package during an action. */
-    static List<String> of(String packageName, Runnable action) {
+    public static List<String> of(String packageName, Runnable action) {
         Logger logger = (Logger) LoggerFactory.getLogger(packageName);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();

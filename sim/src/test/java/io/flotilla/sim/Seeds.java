@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.slf4j.LoggerFactory;
 
 /** Which runs tests play, and quiet while they do: simulated brokers have much to log. */
-final class Seeds implements BeforeAllCallback {
+public final class Seeds implements BeforeAllCallback {
     private static final int SECONDS = 6;
     private static final int MIRROR_SECONDS = 5;
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.flotilla");
@@ -34,21 +34,21 @@ final class Seeds implements BeforeAllCallback {
     }
 
     /** Most clusters have three brokers; of every four seeds one has four or five. */
-    static SimOptions options(long seed) {
+    public static SimOptions options(long seed) {
         int brokers = seed % 4 == 0 ? 4 + (int) (seed / 4 % 2) : 3;
         return new SimOptions(seed, brokers, EnumSet.allOf(Fault.class), SECONDS, false);
     }
 
-    static SimOptions mirrorOptions(long seed) {
+    public static SimOptions mirrorOptions(long seed) {
         return new SimOptions(seed, 3, EnumSet.allOf(Fault.class), MIRROR_SECONDS, false).withMirror();
     }
 
-    static String report(SimResult result) {
+    public static String report(SimResult result) {
         return result.options().command() + "\n"
                 + (result.passed() ? "passed" : result.failure().getMessage());
     }
 
-    static void assertPass(long first, long count, LongFunction<SimOptions> options) {
+    public static void assertPass(long first, long count, LongFunction<SimOptions> options) {
         System.out.printf("Playing %d seeds from -Dflotilla.sim.first=%d%n", count, first);
         long start = System.nanoTime();
         AtomicLong played = new AtomicLong();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Many seeds, and those whose bug has no direct test. {@code -Dflotilla.sim.seeds=COUNT} plays more, {@code
  * -Dflotilla.sim.first=SEED} others.
  */
-class SeedsTest {
+public class SeedsTest {
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
     private static final long COUNT =
             Long.getLong("flotilla.sim.seeds", Boolean.getBoolean("flotilla.full") ? 2000 : 4);

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Brokers with one thing wrong each. The simulator is as good as those it catches. */
-enum WrongVariant {
+public enum WrongVariant {
     LEADER_COUNTS_ITSELF_BEFORE_DURABLE(WrongRaft.LEADER_COUNTS_ITSELF_BEFORE_DURABLE),
     FOLLOWER_ACKNOWLEDGES_BEFORE_DURABLE(WrongRaft.FOLLOWER_ACKNOWLEDGES_BEFORE_DURABLE),
     FOLLOWER_ACKNOWLEDGES_WHAT_IT_DID_NOT_VERIFY(WrongRaft.FOLLOWER_ACKNOWLEDGES_WHAT_IT_DID_NOT_VERIFY),
@@ -81,7 +81,7 @@ enum WrongVariant {
             UNBOUNDED_FOLLOWER,
             ABORTED_RANGES_MISSING_FROM_SNAPSHOT);
 
-    final Variant variant;
+    public final Variant variant;
 
     /** Whether a few hundred seeds catch it, so that the full suite can look for it. */
     boolean showsSoon() {
@@ -93,7 +93,7 @@ enum WrongVariant {
     }
 
     /** A part of the message with which a seed must fail; empty if any failure counts. */
-    String finding() {
+    public String finding() {
         return switch (this) {
             case UNBOUNDED_FLUSH_ROUND -> "for a working disk";
             case UNBOUNDED_FOLLOWER -> "unwritten bytes";

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.check.Violation;
+import io.flotilla.sim.objectstore.TierScenario;
+import io.flotilla.sim.txn.TransactionScenario;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer;
 import io.flotilla.sim.world.SimulationFailure;
 import java.io.IOException;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * or names with commas between them, looks for others, in as many seeds as it takes up to {@link #MOST_SEEDS}.
  */
 @Tag("full")
-class WrongVariantsTest {
+public class WrongVariantsTest {
     private static final int MOST_SEEDS = 2_000;
     private static final long FIRST = Long.getLong("flotilla.sim.first", 1);
     private static final String ASKED_FOR = System.getProperty("flotilla.sim.variants", "");

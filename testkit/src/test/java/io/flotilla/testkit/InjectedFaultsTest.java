@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each verb, as Kafka's Java clients see it. */
 @Timeout(90)
-class FaultsTest {
+class InjectedFaultsTest {
     private static final String QUICK_ELECTIONS = "raft.election.timeout.ms=500";
 
     @Test

@@ -5,12 +5,10 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
-import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -49,11 +47,6 @@ public interface Component {
     /** Checks produced records for topics with schema validation; null if this component does not. Called once, before {@link #start}. */
     default @Nullable RecordChecker recordChecker() {
         return null;
-    }
-
-    /** Starts to restore saved schemas, if this is the schema registry. Any thread. */
-    default Optional<SchemaMerge> newSchemaMerge() {
-        return Optional.empty();
     }
 
     /** The listeners for a replica that the broker is opening; this is how a coordinator attaches to its partitions. Any thread. */

@@ -6,13 +6,11 @@ import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.metadata.InternalTopic;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.request.Handler;
-import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.log.model.LogId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,13 +69,6 @@ public final class Components implements Component {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-    }
-
-    @Override
-    public Optional<SchemaMerge> newSchemaMerge() {
-        return all.stream()
-                .flatMap(component -> component.newSchemaMerge().stream())
-                .findFirst();
     }
 
     @Override

@@ -40,12 +40,13 @@ import io.flotilla.broker.metadata.leaders.Leaders;
 import io.flotilla.broker.metrics.Health;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.read.RemoteReads;
+import io.flotilla.broker.objectstore.restore.RestoredLogs;
 import io.flotilla.broker.peer.PeerIdentity;
 import io.flotilla.broker.peer.PeerLinks;
 import io.flotilla.broker.peer.Peers;
 import io.flotilla.broker.quota.QuotaWindows;
 import io.flotilla.broker.quota.Quotas;
-import io.flotilla.broker.remote.RemoteReads;
 import io.flotilla.broker.replica.PeerCopies;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.replica.Rules;
@@ -59,7 +60,6 @@ import io.flotilla.broker.request.HandlerTable;
 import io.flotilla.broker.request.OnBehalfChannel;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.request.UpToDateHandler;
-import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.audit.AuditLog;
 import io.flotilla.broker.validation.RecordChecker;
@@ -255,6 +255,7 @@ public final class BrokerParts {
                         environment,
                         assignments,
                         copies,
+                        new RestoredLogs(environment),
                         rules),
                 this::topicConfig,
                 log -> components.replicaListeners(log));
@@ -431,11 +432,6 @@ public final class BrokerParts {
                 .filter(type::isInstance)
                 .map(type::cast)
                 .findFirst();
-    }
-
-    /** See {@link Component#newSchemaMerge}. */
-    public Optional<SchemaMerge> newSchemaMerge() {
-        return components.newSchemaMerge();
     }
 
     public MemoryPlan memory() {

@@ -5,6 +5,7 @@ import static io.flotilla.raft.core.HardState.FORGOTTEN;
 import io.flotilla.broker.config.TopicConfig;
 import io.flotilla.broker.coordinator.ReplicaListener;
 import io.flotilla.broker.env.Environment;
+import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.lifecycle.Voting.Decision;
 import io.flotilla.broker.membership.Assignments;
 import io.flotilla.broker.memory.MemoryPool;
@@ -84,7 +85,7 @@ public final class ReplicaOpener {
     private final Assignments assignments;
     private final Rules rules;
     private final PeerCopies peers;
-    private final RestoredLogs restoredLogs;
+    private final LogRestorer restorer;
     private final OpeningQueue queue;
     private final OpeningProgress progress = new OpeningProgress();
 
@@ -102,6 +103,7 @@ public final class ReplicaOpener {
             Environment environment,
             Assignments assignments,
             PeerCopies peers,
+            LogRestorer restorer,
             Rules rules) {
         this.nodeId = nodeId;
         this.leaseMs = leaseMs;
@@ -111,7 +113,7 @@ public final class ReplicaOpener {
         this.assignments = assignments;
         this.rules = rules;
         this.peers = peers;
-        this.restoredLogs = new RestoredLogs(environment);
+        this.restorer = restorer;
         // More threads would starve the event loops, which run the elections of the replicas that are open.
         int affordable = Math.max(MIN_THREADS, 2 * environment.scheduler().processorCount());
         this.queue = new OpeningQueue(environment.scheduler().blocking(), Math.min(threads, affordable));
@@ -163,8 +165,7 @@ public final class ReplicaOpener {
         progress.begin();
         return new UnfinishedMove(logId, directory, blocking, shard.loop(), owner)
                 .finish()
-                .thenCompose(nothing ->
-                        restoredLogs.create(logId, directory, terms, logConfig(config, logId), shard.loop(), owner))
+                .thenCompose(nothing -> restore(logId, directory, terms, logConfig(config, logId), shard.loop(), owner))
                 .thenCompose(initial -> new RepairBeforeOpening(
                                 logId,
                                 directory,
@@ -184,6 +185,37 @@ public final class ReplicaOpener {
                         },
                         queue.resultsTo(shard.loop()))
                 .whenComplete((replica, failure) -> progress.end());
+    }
+
+    /** Creates the log of a restored partition's founding replica, and returns the terms on which to open it. */
+    private CompletableFuture<JoiningTerms> restore(
+            LogId id,
+            LogDirectory directory,
+            JoiningTerms terms,
+            LogConfig config,
+            EventLoop loop,
+            OpeningOwner owner) {
+        if (terms.restored() == null
+                || terms.members().equals(Configuration.NONE)
+                || directory.logs().contains(id)) {
+            return CompletableFuture.completedFuture(terms);
+        }
+        LogRestorer.Waiter waiter = new LogRestorer.Waiter() {
+            @Override
+            public void requireWanted() {
+                if (!owner.wants()) {
+                    throw new DamagedException("not wanted any more");
+                }
+            }
+
+            @Override
+            public void show(String status) {
+                owner.damaged(status, null);
+            }
+        };
+        return restorer.restore(
+                        new LogRestorer.Target(id, directory, config, terms.restored(), terms.members()), loop, waiter)
+                .thenApply(result -> result == LogRestorer.Result.NEEDS_LEADER ? terms.knowingNobody() : terms);
     }
 
     /** A replica must not vote or acknowledge while a power loss can still remove its directory. */

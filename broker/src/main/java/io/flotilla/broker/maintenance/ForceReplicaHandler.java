@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ForceReplica (32021), for {@code flotilla partition recover} and {@link RestoreRecovery}: makes the replica here the only voter of its group, with what
+ * ForceReplica (32021), for {@code flotilla partition recover} and {@code RestoreRecovery}: makes the replica here the only voter of its group, with what
  * it has, or with nothing where nobody has anything. One that is damaged goes on with what comes before the damage. Unsafe, and for
  * people to decide; see {@link io.flotilla.raft.core.RaftCore#forceSoleVoter} and
  * {@link io.flotilla.raft.core.RaftCore#foundAnew}. The answer comes once the replica leads.

@@ -9,6 +9,7 @@ import io.flotilla.broker.env.SystemClock;
 import io.flotilla.broker.env.SystemRandom;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.objectstore.ObjectStores;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;

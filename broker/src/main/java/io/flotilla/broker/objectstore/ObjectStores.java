@@ -1,4 +1,4 @@
-package io.flotilla.broker.net;
+package io.flotilla.broker.objectstore;
 
 import static io.flotilla.broker.config.properties.RemoteStorageProperties.AZURE_ENDPOINT;
 import static io.flotilla.broker.config.properties.RemoteStorageProperties.CHECKSUMS;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.maintenance;
+package io.flotilla.broker.recovery;
 
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;

@@ -1,18 +1,18 @@
-package io.flotilla.broker.maintenance;
+package io.flotilla.broker.recovery;
 
 import io.flotilla.broker.env.Clock;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
-import io.flotilla.broker.maintenance.MostCompleteCopy.Copy;
-import io.flotilla.broker.maintenance.MostCompleteCopy.Group;
-import io.flotilla.broker.maintenance.MostCompleteCopy.Kind;
-import io.flotilla.broker.maintenance.MostCompleteCopy.State;
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.recovery.MostCompleteCopy.Copy;
+import io.flotilla.broker.recovery.MostCompleteCopy.Group;
+import io.flotilla.broker.recovery.MostCompleteCopy.Kind;
+import io.flotilla.broker.recovery.MostCompleteCopy.State;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.raft.core.QuorumView;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class RestoreRecovery {
-    private static final Logger LOG = LoggerFactory.getLogger(RestoreRecovery.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.maintenance.RestoreRecovery");
 
     private static final long POLL_MS = 500;
     private static final long RETRY_MS = 5_000;

@@ -2,8 +2,8 @@ package io.flotilla.broker.replica;
 
 import io.flotilla.broker.coordinator.NotLeaderException;
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.remote.RemoteRange;
-import io.flotilla.broker.remote.RemoteReads;
+import io.flotilla.broker.objectstore.read.RemoteRange;
+import io.flotilla.broker.objectstore.read.RemoteReads;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;

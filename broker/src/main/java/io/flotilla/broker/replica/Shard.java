@@ -6,7 +6,7 @@ import io.flotilla.broker.env.LogBursts;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.remote.RemoteReads;
+import io.flotilla.broker.objectstore.read.RemoteReads;
 import io.flotilla.broker.replica.produce.BatchWorkers;
 import io.flotilla.broker.replica.produce.ProducerLimit;
 import io.flotilla.broker.replica.report.ElectionLog;

@@ -1,14 +1,14 @@
-package io.flotilla.broker.maintenance;
+package io.flotilla.broker.recovery;
 
-import static io.flotilla.broker.maintenance.MostCompleteCopy.State.INTACT;
-import static io.flotilla.broker.maintenance.MostCompleteCopy.State.LOST;
-import static io.flotilla.broker.maintenance.MostCompleteCopy.State.ROLLED_BACK;
+import static io.flotilla.broker.recovery.MostCompleteCopy.State.INTACT;
+import static io.flotilla.broker.recovery.MostCompleteCopy.State.LOST;
+import static io.flotilla.broker.recovery.MostCompleteCopy.State.ROLLED_BACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.maintenance.MostCompleteCopy.Copy;
-import io.flotilla.broker.maintenance.MostCompleteCopy.Group;
-import io.flotilla.broker.maintenance.MostCompleteCopy.Kind;
-import io.flotilla.broker.maintenance.MostCompleteCopy.State;
+import io.flotilla.broker.recovery.MostCompleteCopy.Copy;
+import io.flotilla.broker.recovery.MostCompleteCopy.Group;
+import io.flotilla.broker.recovery.MostCompleteCopy.Kind;
+import io.flotilla.broker.recovery.MostCompleteCopy.State;
 import io.flotilla.raft.quorum.Configuration;
 import io.flotilla.raft.quorum.NodeSet;
 import io.flotilla.wire.message.DescribeReplicasResponse.Gap;

@@ -29,8 +29,9 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.leaders.Leaders;
 import io.flotilla.broker.metadata.leaders.Liveness;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.objectstore.read.TestStore;
+import io.flotilla.broker.objectstore.restore.RestoredLogs;
 import io.flotilla.broker.peer.Peers;
-import io.flotilla.broker.remote.TestStore;
 import io.flotilla.broker.replica.report.ReplicaMetrics;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
@@ -245,7 +246,16 @@ public final class TestBroker {
         peers.listen(shards);
         copies = new PeerCopies(id, peers, () -> List.of(1, 2, 3), metrics.damageFound, metrics.damageRepaired);
         ReplicaOpener opener = new ReplicaOpener(
-                id, 0, 16, directories.opened().size(), shards, environment, assignments, copies, rules);
+                id,
+                0,
+                16,
+                directories.opened().size(),
+                shards,
+                environment,
+                assignments,
+                copies,
+                new RestoredLogs(environment),
+                rules);
         SortedMap<String, String> nothing = Collections.emptySortedMap();
         ConfigLayers layers = new ConfigLayers(nothing, nothing, nothing);
         replicas = new Replicas(

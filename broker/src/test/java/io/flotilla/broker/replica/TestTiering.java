@@ -1,6 +1,6 @@
 package io.flotilla.broker.replica;
 
-import io.flotilla.broker.remote.TestStore;
+import io.flotilla.broker.objectstore.read.TestStore;
 import io.flotilla.log.LogTiering;
 import io.flotilla.log.PlannedUpload;
 import io.flotilla.log.remote.ManifestChange;

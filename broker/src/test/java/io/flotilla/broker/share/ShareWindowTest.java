@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-final class WindowTest {
+final class ShareWindowTest {
     private static final int OFFSETS = 40;
     private static final List<Status> STATUSES =
             List.of(Status.NEW, Status.FINISHED, Status.NEW.acquired("a", 1, 1), Status.NEW.acquired("b", 1, 1));

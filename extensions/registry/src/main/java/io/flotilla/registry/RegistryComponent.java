@@ -16,7 +16,7 @@ import io.flotilla.broker.memory.MemoryPlan;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
-import io.flotilla.broker.restore.SchemaMerge;
+import io.flotilla.broker.objectstore.restore.SchemaMerge;
 import io.flotilla.broker.validation.RecordChecker;
 import io.flotilla.registry.api.Admission;
 import io.flotilla.registry.api.Backend;
@@ -43,7 +43,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -180,17 +179,14 @@ final class RegistryComponent implements Component {
 
     @Override
     public List<Object> sharedServices() {
-        return List.of(stored, limitReport);
+        SchemaMerge.Factory merges =
+                () -> new RegistryMerge(writer, capacity, core.image().backupId());
+        return List.of(stored, limitReport, merges);
     }
 
     @Override
     public RecordChecker recordChecker() {
         return checker;
-    }
-
-    @Override
-    public Optional<SchemaMerge> newSchemaMerge() {
-        return Optional.of(new RegistryMerge(writer, capacity, core.image().backupId()));
     }
 
     @Override

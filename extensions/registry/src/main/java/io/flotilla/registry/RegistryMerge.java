@@ -2,8 +2,8 @@ package io.flotilla.registry;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.flotilla.broker.objectstore.restore.SchemaMerge;
 import io.flotilla.broker.request.ApiException;
-import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.registry.log.Writer;
 import io.flotilla.registry.rules.Capacity;
 import io.flotilla.registry.rules.Restoration;

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** {@code flotilla topic}, {@code partition move}, {@code produce} and {@code consume} on a real cluster. */
 @ExtendWith(SharedCluster.class)
-final class TopicCommandsTest {
+final class TopicCommandLineTest {
     private static final long NOON = 4_000_000_000_000L;
 
     private final Clients clients;
     private final Cli cli;
 
-    TopicCommandsTest(Clients clients) {
+    TopicCommandLineTest(Clients clients) {
         this.clients = clients;
         this.cli = new Cli(clients);
     }

@@ -13,7 +13,7 @@ import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.SaslBroker;
 import io.flotilla.itests.harness.Screenshots;
 import io.flotilla.itests.harness.TestDirectory;
-import io.flotilla.itests.tiering.TieredTopic;
+import io.flotilla.itests.objectstore.TieredTopic;
 import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

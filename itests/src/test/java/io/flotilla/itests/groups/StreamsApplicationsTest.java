@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Kafka Streams with {@code group.protocol=streams} and {@code exactly_once_v2}, and Kafka's tool for such groups. */
 @ExtendWith(SharedCluster.class)
-final class StreamsGroupsTest {
+final class StreamsApplicationsTest {
     private static final int RECORDS = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

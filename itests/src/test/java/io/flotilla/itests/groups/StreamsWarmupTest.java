@@ -68,7 +68,7 @@ final class StreamsWarmupTest {
         clients.produce(new TopicPartition(INPUT, 0), Clients.numbered("", RECORDS));
         try (ExactCounter first = instance("east-1", false);
                 CommittedReader reader = new CommittedReader(clients, APP)) {
-            StreamsGroupsTest.awaitExactOutput(reader, APP, RECORDS, first);
+            StreamsApplicationsTest.awaitExactOutput(reader, APP, RECORDS, first);
             try (ExactCounter second = instance("east-2", true)) {
                 Await.until(PATIENCE, () -> "a warm-up", () -> !stateful(
                                 "east-2", StreamsGroupMemberAssignment::warmupTasks)
@@ -82,7 +82,7 @@ final class StreamsWarmupTest {
                         PATIENCE, () -> "the move", () -> stateful("east-2", StreamsGroupMemberAssignment::activeTasks)
                                 .contains(1));
                 clients.produce(new TopicPartition(INPUT, 1), Clients.numbered("", RECORDS));
-                StreamsGroupsTest.awaitExactOutput(reader, APP, 2 * RECORDS, first, second);
+                StreamsApplicationsTest.awaitExactOutput(reader, APP, 2 * RECORDS, first, second);
 
                 cli.out("group alter " + APP
                         + " --config streams.num.standby.replicas=1 --config streams.rack.aware.assignment.tags=zone");

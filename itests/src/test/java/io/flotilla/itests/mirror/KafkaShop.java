@@ -1,4 +1,4 @@
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;
 
 import static io.flotilla.itests.harness.Clients.get;
 import static java.nio.charset.StandardCharsets.UTF_8;

@@ -1,13 +1,13 @@
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;
 
 import static io.flotilla.itests.harness.Clients.get;
-import static io.flotilla.itests.mirroring.KafkaShop.ARCHIVE;
-import static io.flotilla.itests.mirroring.KafkaShop.IDLE;
-import static io.flotilla.itests.mirroring.KafkaShop.LEDGER;
-import static io.flotilla.itests.mirroring.KafkaShop.ORDERS;
-import static io.flotilla.itests.mirroring.KafkaShop.PARTITIONS;
-import static io.flotilla.itests.mirroring.KafkaShop.PROFILES;
-import static io.flotilla.itests.mirroring.KafkaShop.TRIMMED;
+import static io.flotilla.itests.mirror.KafkaShop.ARCHIVE;
+import static io.flotilla.itests.mirror.KafkaShop.IDLE;
+import static io.flotilla.itests.mirror.KafkaShop.LEDGER;
+import static io.flotilla.itests.mirror.KafkaShop.ORDERS;
+import static io.flotilla.itests.mirror.KafkaShop.PARTITIONS;
+import static io.flotilla.itests.mirror.KafkaShop.PROFILES;
+import static io.flotilla.itests.mirror.KafkaShop.TRIMMED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,10 +1,10 @@
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;
 
 import static io.flotilla.itests.harness.Clients.get;
-import static io.flotilla.itests.mirroring.KafkaShop.ARCHIVE;
-import static io.flotilla.itests.mirroring.KafkaShop.IDLE;
-import static io.flotilla.itests.mirroring.KafkaShop.LEDGER;
-import static io.flotilla.itests.mirroring.KafkaShop.TRIMMED;
+import static io.flotilla.itests.mirror.KafkaShop.ARCHIVE;
+import static io.flotilla.itests.mirror.KafkaShop.IDLE;
+import static io.flotilla.itests.mirror.KafkaShop.LEDGER;
+import static io.flotilla.itests.mirror.KafkaShop.TRIMMED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 

@@ -1,4 +1,4 @@
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;
 
 import io.flotilla.itests.harness.Background;
 import io.flotilla.itests.harness.Clients;

@@ -1,4 +1,4 @@
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;
 
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;

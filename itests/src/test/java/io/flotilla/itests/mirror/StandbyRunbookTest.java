@@ -1,4 +1,4 @@
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

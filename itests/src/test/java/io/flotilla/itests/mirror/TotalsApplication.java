@@ -1,4 +1,4 @@
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;
 
 import io.flotilla.itests.harness.Await;
 import java.time.Duration;

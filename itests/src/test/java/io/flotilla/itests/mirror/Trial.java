@@ -1,4 +1,4 @@
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;
 
 import static io.flotilla.itests.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,7 +7,7 @@ import io.flotilla.itests.harness.Await;
 import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.Command;
-import io.flotilla.itests.mirroring.SideTopics.Cause;
+import io.flotilla.itests.mirror.SideTopics.Cause;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

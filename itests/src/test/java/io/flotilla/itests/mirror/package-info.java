@@ -1,2 +1,2 @@
 /** Mirroring from real Kafka and Flotilla clusters. */
-package io.flotilla.itests.mirroring;
+package io.flotilla.itests.mirror;

@@ -1,4 +1,4 @@
-package io.flotilla.itests.tiering;
+package io.flotilla.itests.objectstore;
 
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.log.fs.JdkFileSystem;

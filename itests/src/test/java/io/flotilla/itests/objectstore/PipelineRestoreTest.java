@@ -1,4 +1,4 @@
-package io.flotilla.itests.tiering;
+package io.flotilla.itests.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,8 @@
-package io.flotilla.itests.tiering;
+package io.flotilla.itests.objectstore;
 
-import static io.flotilla.itests.tiering.TieredTopic.LOCAL_BYTES;
-import static io.flotilla.itests.tiering.TieredTopic.NAME;
-import static io.flotilla.itests.tiering.TieredTopic.cli;
+import static io.flotilla.itests.objectstore.TieredTopic.LOCAL_BYTES;
+import static io.flotilla.itests.objectstore.TieredTopic.NAME;
+import static io.flotilla.itests.objectstore.TieredTopic.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.itests.harness.Await;

@@ -1,2 +1,2 @@
 /** Tiered storage, backup and restore. */
-package io.flotilla.itests.tiering;
+package io.flotilla.itests.objectstore;

@@ -6,7 +6,7 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class TrendTest {
+final class SoakTrendTest {
     private static final double STEP = 4;
 
     @Test
@@ -17,7 +17,7 @@ final class TrendTest {
 
     @Test
     void swingsWarmingUpAndOneStepDoNotGrow() {
-        assertThat(grows(TrendTest::swing)).isFalse();
+        assertThat(grows(SoakTrendTest::swing)).isFalse();
         assertThat(grows(minute -> 10 * Math.min(minute, 20))).isFalse();
         assertThat(grows(minute -> minute < 32 ? 0 : STEP)).isFalse();
     }

@@ -15,7 +15,7 @@ import io.flotilla.itests.harness.Cli;
 import io.flotilla.itests.harness.Clients;
 import io.flotilla.itests.harness.SaslBroker;
 import io.flotilla.itests.harness.TestDirectory;
-import io.flotilla.itests.mirroring.Mirrored;
+import io.flotilla.itests.mirror.Mirrored;
 import io.flotilla.wire.message.ClusterAclRecord;
 import io.flotilla.wire.message.ClusterMirrorLinkRecord;
 import io.flotilla.wire.message.ClusterMirrorTopicRecord;

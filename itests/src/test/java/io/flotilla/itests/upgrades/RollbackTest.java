@@ -12,7 +12,7 @@ import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.SeaweedFs;
 import io.flotilla.itests.harness.TestDirectory;
 import io.flotilla.itests.harness.TransactionLoad;
-import io.flotilla.itests.mirroring.Mirrored;
+import io.flotilla.itests.mirror.Mirrored;
 import io.flotilla.itests.schemas.RegistryAt;
 import io.flotilla.testing.FreePorts;
 import java.io.IOException;

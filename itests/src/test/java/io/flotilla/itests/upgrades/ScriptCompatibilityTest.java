@@ -9,7 +9,7 @@ import io.flotilla.itests.harness.Distribution;
 import io.flotilla.itests.harness.ProcessCluster;
 import io.flotilla.itests.harness.Release;
 import io.flotilla.itests.harness.TestDirectory;
-import io.flotilla.itests.tiering.TieredTopic;
+import io.flotilla.itests.objectstore.TieredTopic;
 import io.flotilla.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.flotilla.sim.oracles;
 
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.remote.Generation;

@@ -2,10 +2,10 @@ package io.flotilla.sim.oracles;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.undo.DeletedRange;
+import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.undo.DeletedRange;
-import io.flotilla.broker.tier.undo.UndoList;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.Origin;

@@ -1,6 +1,6 @@
 package io.flotilla.sim.world;
 
-import io.flotilla.broker.tier.StoreCalls;
+import io.flotilla.broker.objectstore.write.StoreCalls;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.ObjectStoreException.Kind;

@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.balance;
 
 import static io.flotilla.wire.message.BrokerState.ACTIVE;
 import static io.flotilla.wire.message.BrokerState.DECOMMISSIONING;
@@ -9,6 +9,8 @@ import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.StopReason;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,9 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;

@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.balance;
 
 import static io.flotilla.wire.message.BrokerState.ACTIVE;
 import static io.flotilla.wire.message.BrokerState.MAINTENANCE;
@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.BrokerState;

@@ -1,10 +1,12 @@
-package io.flotilla.sim;
+package io.flotilla.sim.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.leaders.ClusterView.PartitionView;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.model.Damage;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;

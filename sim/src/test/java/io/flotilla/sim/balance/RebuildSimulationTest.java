@@ -1,7 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.RebuildSimulation;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.SimOptions;
+import io.flotilla.sim.SimResult;
 import io.flotilla.sim.faults.Fault;
 import io.flotilla.sim.world.Variant;
 import java.util.EnumSet;

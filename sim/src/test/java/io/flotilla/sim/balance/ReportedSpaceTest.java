@@ -1,8 +1,9 @@
-package io.flotilla.sim;
+package io.flotilla.sim.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.wire.message.DescribeLogDirsRequest;

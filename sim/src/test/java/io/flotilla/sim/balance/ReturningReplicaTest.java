@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,8 @@ import io.flotilla.broker.metadata.Assignment;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.meta.LastStop;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,9 @@
-package io.flotilla.sim;
+package io.flotilla.sim.fitness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.wire.message.InitProducerIdRequest;
 import io.flotilla.wire.message.InitProducerIdResponse;
 import org.junit.jupiter.api.Test;

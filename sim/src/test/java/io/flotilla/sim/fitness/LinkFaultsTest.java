@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.fitness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,9 @@ import io.flotilla.broker.fitness.Fitness;
 import io.flotilla.broker.fitness.LinkState;
 import io.flotilla.broker.fitness.Reason;
 import io.flotilla.broker.metadata.leaders.ClusterView;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.txn.ScriptedProducer;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimProcess;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,8 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.fitness;
 
 import static io.flotilla.sim.world.SimWorld.MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.replica.FloodingProducer;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.message.DescribeLogDirsRequest;
 import io.flotilla.wire.message.DescribeLogDirsResponse;

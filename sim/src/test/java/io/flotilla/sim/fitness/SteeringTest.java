@@ -1,8 +1,10 @@
-package io.flotilla.sim;
+package io.flotilla.sim.fitness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.check.Partition;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;

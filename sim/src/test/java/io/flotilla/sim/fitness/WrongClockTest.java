@@ -1,10 +1,12 @@
-package io.flotilla.sim;
+package io.flotilla.sim.fitness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.fitness.Reason;
 import io.flotilla.check.Partition;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;

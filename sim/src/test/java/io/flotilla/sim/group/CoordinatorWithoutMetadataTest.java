@@ -1,10 +1,13 @@
-package io.flotilla.sim;
+package io.flotilla.sim.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.sim.RequiredRights.Row;
-import io.flotilla.sim.RequiredRights.Target;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.security.RequiredRights;
+import io.flotilla.sim.security.RequiredRights.Row;
+import io.flotilla.sim.security.RequiredRights.Target;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;

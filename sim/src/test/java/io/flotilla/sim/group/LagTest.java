@@ -1,7 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.monitor.MetricsTest;
+import io.flotilla.sim.txn.ScriptedProducer;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatRequest;
 import io.flotilla.wire.message.ConsumerGroupHeartbeatResponse;

@@ -1,8 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.security.AclCluster;
+import io.flotilla.sim.security.RequiredRights;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ConsumerGroupDescribeRequest;

@@ -1,11 +1,17 @@
-package io.flotilla.sim;
+package io.flotilla.sim.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.check.Partition;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.LoggedWarnings;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.WrongVariant;
+import io.flotilla.sim.monitor.MetricsTest;
 import io.flotilla.sim.oracles.HoldOracle;
+import io.flotilla.sim.txn.ScriptedProducer;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,10 +1,12 @@
-package io.flotilla.sim;
+package io.flotilla.sim.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.sim.AclCluster.Right;
+import io.flotilla.sim.security.AclCluster;
+import io.flotilla.sim.security.AclCluster.Right;
+import io.flotilla.sim.security.RequiredRights;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.StreamsGroupDescribeRequest;

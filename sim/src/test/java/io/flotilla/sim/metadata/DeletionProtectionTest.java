@@ -1,9 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.metadata.ConfigResource;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterConfigsRequest;

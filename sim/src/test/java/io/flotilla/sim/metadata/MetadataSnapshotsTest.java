@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,8 @@ import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.StopReason;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +8,8 @@ import io.flotilla.broker.replica.Rules;
 import io.flotilla.broker.replica.WrongServing;
 import io.flotilla.log.LogRules;
 import io.flotilla.raft.core.SafetyRules;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,8 +1,13 @@
-package io.flotilla.sim;
+package io.flotilla.sim.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.FailoverPlan;
 import io.flotilla.sim.FailoverPlan.Crash;
+import io.flotilla.sim.FailoverSimulation;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.SimOptions;
+import io.flotilla.sim.SimResult;
 import io.flotilla.sim.world.Variant;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,8 @@
-package io.flotilla.sim;
+package io.flotilla.sim.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.LoggedWarnings;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;

@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metrics.Metrics;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.PartitionLog;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimWorld;

@@ -1,8 +1,9 @@
-package io.flotilla.sim;
+package io.flotilla.sim.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.sim.CalmCluster;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterMirrorRequest;
 import io.flotilla.wire.message.AlterMirrorResponse;
@@ -33,7 +34,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Brokers 1 to 3 with links to a {@link ScriptedSource} and to broker 4, and what tests ask of their partition {@code t-0}. */
-abstract class MirrorScenario {
+public abstract class MirrorScenario {
     static final List<Integer> STANDBY = List.of(1, 2, 3);
     static final int OLD = 4;
     static final byte CREATE = 0;
@@ -75,7 +76,7 @@ abstract class MirrorScenario {
         }
     }
 
-    static ByteBuf plain(String... values) {
+    public static ByteBuf plain(String... values) {
         return records(batch(), values);
     }
 

@@ -1,7 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.SeedsTest;
+import io.flotilla.sim.SimOptions;
+import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

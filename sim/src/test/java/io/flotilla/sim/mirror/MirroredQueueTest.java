@@ -1,7 +1,8 @@
-package io.flotilla.sim;
+package io.flotilla.sim.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;

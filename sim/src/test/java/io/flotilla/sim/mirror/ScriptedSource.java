@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.mirror;
 
 import io.flotilla.broker.env.Closed;
 import io.flotilla.broker.env.Connection;

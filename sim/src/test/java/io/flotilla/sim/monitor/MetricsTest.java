@@ -1,8 +1,12 @@
-package io.flotilla.sim;
+package io.flotilla.sim.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.security.AclCluster;
+import io.flotilla.sim.txn.ScriptedProducer;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.AlterShareGroupOffsetsResponse;
@@ -30,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What scrapes say about partitions, topics and groups. Broker 2 coordinates the group; brokers 4 and 5 do not vote on the metadata. */
-class MetricsTest {
+public class MetricsTest {
     @RegisterExtension
     static final Seeds QUIET = new Seeds();
 
@@ -53,7 +57,7 @@ class MetricsTest {
         return scrape(cluster, broker);
     }
 
-    static Map<String, Long> scrape(CalmCluster cluster, int broker) throws IOException {
+    public static Map<String, Long> scrape(CalmCluster cluster, int broker) throws IOException {
         cluster.run(1_000);
         Metrics metrics = cluster.broker(broker).metrics();
         cluster.await(metrics.refresh());
@@ -71,7 +75,7 @@ class MetricsTest {
     }
 
     /** Sends a batch of two records and returns its size. */
-    static long produce(ScriptedProducer producer, int broker, long timestampMs) {
+    public static long produce(ScriptedProducer producer, int broker, long timestampMs) {
         try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
             ByteBuf batch = builder.append(timestampMs, "a", "1")
                     .append(timestampMs, "b", "2")
@@ -95,11 +99,11 @@ class MetricsTest {
         commit(producer, group, offset);
     }
 
-    static void commit(ScriptedProducer producer, String group, long offset) {
+    public static void commit(ScriptedProducer producer, String group, long offset) {
         commit(producer, group, 0, offset);
     }
 
-    static void commit(ScriptedProducer producer, String group, int partition, long offset) {
+    public static void commit(ScriptedProducer producer, String group, int partition, long offset) {
         OffsetCommitRequest request = OffsetCommitRequest.builder()
                 .groupId(group)
                 .topics(List.of(OffsetCommitRequest.Topic.builder()

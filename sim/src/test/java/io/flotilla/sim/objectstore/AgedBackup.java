@@ -1,8 +1,8 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectStore;

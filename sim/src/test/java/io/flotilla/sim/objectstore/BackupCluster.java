@@ -1,13 +1,14 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimObjectStore;
@@ -33,7 +34,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A {@link TransactionCluster} with an object store, and one compacted partition with a backup on brokers 1 to 3. */
-final class BackupCluster {
+public final class BackupCluster {
     static final String TOPIC = KeyedRecords.TRANSACTIONAL_TOPIC;
     static final String PARTITION = TOPIC + "-0";
 
@@ -116,7 +117,7 @@ final class BackupCluster {
     }
 
     /** What a replica shows of each record at either isolation level. */
-    static List<String> records(Replica replica, Consumer<BooleanSupplier> runUntil) {
+    public static List<String> records(Replica replica, Consumer<BooleanSupplier> runUntil) {
         List<String> records = new ArrayList<>();
         PartitionLog log = replica.log();
         for (long offset = log.logStartOffset(); offset < log.lastStableOffset(); ) {

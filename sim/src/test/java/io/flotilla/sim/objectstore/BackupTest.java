@@ -1,18 +1,20 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.generation.Generations;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.Superseded;
-import io.flotilla.broker.tier.generation.Generations;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.generation.SupersededHistory;
 import io.flotilla.check.Partition;
 import io.flotilla.log.remote.Generation;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.WrongVariant;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimWorld;

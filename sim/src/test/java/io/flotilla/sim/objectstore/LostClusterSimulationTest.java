@@ -1,10 +1,14 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.LostClusterSimulation;
 import io.flotilla.sim.LostClusterSimulation.Outcome;
 import io.flotilla.sim.LostClusterSimulation.Plan;
 import io.flotilla.sim.RestorePlan.Store;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.SimOptions;
+import io.flotilla.sim.SimResult;
 import io.flotilla.sim.world.Variant;
 import java.util.List;
 import java.util.stream.LongStream;

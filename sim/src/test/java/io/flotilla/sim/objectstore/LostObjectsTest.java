@@ -1,21 +1,22 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.generation.Generations;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.SavedPartition;
-import io.flotilla.broker.tier.backup.Superseded;
-import io.flotilla.broker.tier.generation.Generations;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.Variant;

@@ -1,12 +1,13 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.undo.UndoList;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;

@@ -1,12 +1,15 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
-import static io.flotilla.sim.BackupCluster.PARTITION;
-import static io.flotilla.sim.BackupCluster.TOPIC;
+import static io.flotilla.sim.objectstore.BackupCluster.PARTITION;
+import static io.flotilla.sim.objectstore.BackupCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimObjectStore;

@@ -1,10 +1,10 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.PartitionLog;
 import io.flotilla.log.index.EpochEnd;
 import io.flotilla.log.remote.EpochStart;
@@ -12,6 +12,9 @@ import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimObjectStore;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,9 +1,10 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.tier.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.message.DescribeBackupRequest;

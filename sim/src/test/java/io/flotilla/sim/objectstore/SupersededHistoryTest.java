@@ -1,16 +1,17 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.generation.Generations;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Superseded;
-import io.flotilla.broker.tier.generation.Generations;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.generation.SupersededHistory;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimBroker;

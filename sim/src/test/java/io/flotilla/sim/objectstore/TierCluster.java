@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Event;
 import io.flotilla.check.Partition;
 import io.flotilla.log.PartitionLog;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
 import io.flotilla.sim.world.SimBroker;

@@ -1,14 +1,15 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.sim.WrongVariant;
 import io.flotilla.sim.world.SimWorld;
 import io.flotilla.sim.world.Variant;
 import java.util.Map;
 
 /** The races that the order of tiered storage exists for. Correct brokers pass each, and one wrong variant fails it. */
-enum TierScenario {
+public enum TierScenario {
     /** Earlier entries commit while the entry of an upload is still on its way. */
     UPLOAD_COMMITS_SLOWLY(WrongVariant.SEGMENTS_DROPPED_BEFORE_UPLOAD_COMMITS, "has dropped the records") {
         @Override
@@ -46,10 +47,10 @@ enum TierScenario {
         }
     };
 
-    final WrongVariant wrong;
+    public final WrongVariant wrong;
 
     /** A part of the message with which the oracle catches the wrong variant. */
-    final String finding;
+    public final String finding;
 
     TierScenario(WrongVariant wrong, String finding) {
         this.wrong = wrong;
@@ -58,7 +59,7 @@ enum TierScenario {
 
     abstract void play(TierCluster tier);
 
-    void run(Variant variant) {
+    public void run(Variant variant) {
         TierCluster tier = new TierCluster(3, variant);
         play(tier);
         tier.check();

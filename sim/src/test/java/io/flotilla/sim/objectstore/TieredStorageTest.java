@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.flotilla.log.PartitionLog;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.oracles.TierOracle;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.TierWorkload;

@@ -1,8 +1,9 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.remote.Manifest;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.cluster.SimCluster;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.Variant;

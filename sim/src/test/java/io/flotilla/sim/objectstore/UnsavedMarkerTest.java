@@ -1,13 +1,16 @@
-package io.flotilla.sim;
+package io.flotilla.sim.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.broker.tier.backup.Superseded;
-import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.check.History;
 import io.flotilla.check.Partition;
 import io.flotilla.log.remote.Origin;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.Directory;
 import io.flotilla.sim.workloads.PlainRequests;

@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,8 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.PartitionMetadata;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.faults.CopiedDirectories;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimDisk;

@@ -1,10 +1,15 @@
-package io.flotilla.sim;
+package io.flotilla.sim.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.RecoverySimulation;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.SimResult;
+import io.flotilla.sim.WrongVariant;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.workloads.PlainRequests;
 import io.flotilla.sim.world.SimClient;

@@ -1,10 +1,15 @@
-package io.flotilla.sim;
+package io.flotilla.sim.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.RestorePlan;
 import io.flotilla.sim.RestorePlan.Copies;
 import io.flotilla.sim.RestorePlan.Store;
 import io.flotilla.sim.RestorePlan.Undo;
+import io.flotilla.sim.RestoreSimulation;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.SimOptions;
+import io.flotilla.sim.SimResult;
 import io.flotilla.sim.world.Variant;
 import java.util.List;
 import java.util.Optional;

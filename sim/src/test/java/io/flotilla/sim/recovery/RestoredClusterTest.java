@@ -1,12 +1,16 @@
-package io.flotilla.sim;
+package io.flotilla.sim.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.broker.replica.Replica;
-import io.flotilla.broker.tier.generation.Generations;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.raft.core.RecoveryTerms;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.ScriptedCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.objectstore.BackupCluster;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,9 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,10 @@
-package io.flotilla.sim;
+package io.flotilla.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.mirror.MirrorScenario;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.message.ProduceRequest;
 import io.flotilla.wire.message.ProduceResponse;

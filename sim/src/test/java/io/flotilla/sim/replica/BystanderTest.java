@@ -1,9 +1,12 @@
-package io.flotilla.sim;
+package io.flotilla.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.broker.replica.Rules;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.txn.TransactionCluster;
 import io.flotilla.sim.workloads.TierWorkload;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimClient;

@@ -1,10 +1,12 @@
-package io.flotilla.sim;
+package io.flotilla.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.raft.host.GroupHost;
 import io.flotilla.raft.host.PeerFrame;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimProcess;
 import io.flotilla.sim.world.SimWorld;

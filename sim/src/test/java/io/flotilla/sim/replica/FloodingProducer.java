@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.replica;
 
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimClient;
@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Sends its batches to broker 1 all at once, on a connection of its own, and retries those that failed, in order. */
-final class FloodingProducer {
-    static final long NOT_IDEMPOTENT = -1;
+public final class FloodingProducer {
+    public static final long NOT_IDEMPOTENT = -1;
 
     private static final int REQUEST_TIMEOUT_MS = 60_000;
     private static final int BACKOFF_MS = 500;
@@ -20,7 +20,7 @@ final class FloodingProducer {
     /** The offset of each batch, or null until it is acknowledged. */
     final List<Long> offsets = new ArrayList<>();
 
-    final List<ErrorCode> errors = new ArrayList<>();
+    public final List<ErrorCode> errors = new ArrayList<>();
 
     private final SimClient client;
     private final String topic;
@@ -28,7 +28,7 @@ final class FloodingProducer {
     private final byte[] value;
     private int inFlight;
 
-    FloodingProducer(SimClient client, String topic, long producerId, int batchBytes) {
+    public FloodingProducer(SimClient client, String topic, long producerId, int batchBytes) {
         this.client = client;
         this.topic = topic;
         this.producerId = producerId;
@@ -36,14 +36,14 @@ final class FloodingProducer {
     }
 
     /** Sends more batches, of one record each. */
-    void send(int batches) {
+    public void send(int batches) {
         for (int i = 0; i < batches; i++) {
             offsets.add(null);
         }
         client.after(0, this::sendUnacknowledged);
     }
 
-    boolean isDone() {
+    public boolean isDone() {
         return !offsets.contains(null);
     }
 

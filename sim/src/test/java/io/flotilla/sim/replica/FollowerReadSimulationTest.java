@@ -1,7 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.FollowerReadSimulation;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.SimResult;
+import io.flotilla.sim.WrongVariant;
 import io.flotilla.sim.world.Variant;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -1,8 +1,10 @@
-package io.flotilla.sim;
+package io.flotilla.sim.replica;
 
 import static io.flotilla.sim.world.SimWorld.MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;

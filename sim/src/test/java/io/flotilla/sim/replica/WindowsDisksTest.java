@@ -1,7 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.SimResult;
+import io.flotilla.sim.Simulation;
 import io.flotilla.sim.world.Variant;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;

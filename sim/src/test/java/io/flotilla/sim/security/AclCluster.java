@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.flotilla.broker.config.properties.AuthorizerProperties;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
+import io.flotilla.sim.CalmCluster;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -31,24 +32,24 @@ import java.util.stream.Stream;
  * Three simulated brokers with ACLs. All clients are anonymous, so ACLs tell them apart by their addresses. With a {@link TokenIssuer}, all
  * are one user without ACLs, and each has its rights through a group of its own name.
  */
-final class AclCluster {
-    static final String TOPIC = "orders";
+public final class AclCluster {
+    public static final String TOPIC = "orders";
 
     /** An operation on all resources of a type. */
-    record Right(Operation operation, ResourceType type) {}
+    public record Right(Operation operation, ResourceType type) {}
 
-    static final List<Right> EVERYTHING = Stream.of(
+    public static final List<Right> EVERYTHING = Stream.of(
                     ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER, ResourceType.TRANSACTIONAL_ID)
             .map(type -> new Right(Operation.ALL, type))
             .toList();
 
-    final CalmCluster calm;
-    final SimClient admin;
+    public final CalmCluster calm;
+    public final SimClient admin;
     private final TokenIssuer issuer;
     private final Set<Map.Entry<SimClient, Integer>> loggedIn = new HashSet<>();
     private int clients;
 
-    AclCluster(Map<String, String> overrides) {
+    public AclCluster(Map<String, String> overrides) {
         this(overrides, null);
     }
 
@@ -95,7 +96,7 @@ final class AclCluster {
     }
 
     /** Returns a client with these ACLs. */
-    SimClient client(List<Right> allowed, List<Right> denied) {
+    public SimClient client(List<Right> allowed, List<Right> denied) {
         SimClient client = newClient();
         create(Stream.concat(
                         allowed.stream().map(right -> creation(client, right, true)),
@@ -110,11 +111,11 @@ final class AclCluster {
         return new SimClient(host, host, calm.network.world(), calm.network);
     }
 
-    static CreateAclsRequest.Creation creation(SimClient client, Right right, boolean allows) {
+    public static CreateAclsRequest.Creation creation(SimClient client, Right right, boolean allows) {
         return creation(client, right, right.type() == ResourceType.CLUSTER ? ResourceType.CLUSTER_NAME : "*", allows);
     }
 
-    static CreateAclsRequest.Creation creation(SimClient client, Right right, String resource, boolean allows) {
+    public static CreateAclsRequest.Creation creation(SimClient client, Right right, String resource, boolean allows) {
         return new CreateAclsRequest.Creation(
                 right.type().code(),
                 resource,
@@ -126,7 +127,7 @@ final class AclCluster {
     }
 
     /** Creates ACLs and waits until all running brokers have them. */
-    void create(List<CreateAclsRequest.Creation> creations) {
+    public void create(List<CreateAclsRequest.Creation> creations) {
         assertThat(errors(ask(
                         admin,
                         new CreateAclsRequest(
@@ -152,7 +153,7 @@ final class AclCluster {
     }
 
     /** Returns a topic, which this creates if it is missing. */
-    TopicInfo topic(String name) {
+    public TopicInfo topic(String name) {
         if (calm.image(follower()).topic(name) == null) {
             assertThat(errors(ask(
                             admin,
@@ -170,7 +171,7 @@ final class AclCluster {
     }
 
     /** Commits an offset, which creates the group; returns its coordinator. */
-    int commit(String group, TopicInfo topic) {
+    public int commit(String group, TopicInfo topic) {
         FindCoordinatorRequest find =
                 FindCoordinatorRequest.builder().coordinatorKeys(List.of(group)).build();
         calm.runUntil(() -> errors(ask(admin, find)).isEmpty());
@@ -190,12 +191,12 @@ final class AclCluster {
         return coordinator;
     }
 
-    void awaitImages() {
+    public void awaitImages() {
         long offset = running().mapToLong(id -> calm.image(id).offset()).max().orElseThrow();
         calm.runUntil(() -> running().allMatch(id -> calm.image(id).offset() >= offset));
     }
 
-    int metadataLeader() {
+    public int metadataLeader() {
         return running()
                 .filter(id -> calm.broker(id).broker().replicas().metadata().isLeading())
                 .findFirst()
@@ -211,15 +212,15 @@ final class AclCluster {
         return Stream.of(1, 2, 3).filter(id -> calm.broker(id).isRunning());
     }
 
-    <R extends ApiMessage> R ask(SimClient client, ApiMessage request, Class<R> type) {
+    public <R extends ApiMessage> R ask(SimClient client, ApiMessage request, Class<R> type) {
         return type.cast(ask(client, request));
     }
 
-    ApiMessage ask(SimClient client, ApiMessage request) {
+    public ApiMessage ask(SimClient client, ApiMessage request) {
         return ask(client, follower(), request);
     }
 
-    ApiMessage ask(SimClient client, int broker, ApiMessage request) {
+    public ApiMessage ask(SimClient client, int broker, ApiMessage request) {
         return ask(
                 client,
                 broker,
@@ -239,7 +240,7 @@ final class AclCluster {
     }
 
     /** Returns the errors anywhere in a response. */
-    static Set<ErrorCode> errors(Object part) {
+    public static Set<ErrorCode> errors(Object part) {
         assertThat(part).as("a response").isNotNull();
         Set<ErrorCode> errors = new TreeSet<>();
         if (part instanceof List<?> list) {

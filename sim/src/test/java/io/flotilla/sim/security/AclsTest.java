@@ -1,11 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
-import static io.flotilla.sim.AclCluster.EVERYTHING;
-import static io.flotilla.sim.AclCluster.errors;
-import static io.flotilla.sim.RequiredRights.fetch;
-import static io.flotilla.sim.RequiredRights.group;
-import static io.flotilla.sim.RequiredRights.topic;
-import static io.flotilla.sim.RequiredRights.transaction;
+import static io.flotilla.sim.security.AclCluster.EVERYTHING;
+import static io.flotilla.sim.security.AclCluster.errors;
+import static io.flotilla.sim.security.RequiredRights.fetch;
+import static io.flotilla.sim.security.RequiredRights.group;
+import static io.flotilla.sim.security.RequiredRights.topic;
+import static io.flotilla.sim.security.RequiredRights.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.config.properties.AuthorizerProperties;
@@ -16,7 +16,9 @@ import io.flotilla.broker.security.acl.Acls;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.log.fs.SmallFiles;
-import io.flotilla.sim.RequiredRights.Target;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.security.RequiredRights.Target;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiVersionsRequest;

@@ -1,10 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.security.audit.AuditFile;
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.FindCoordinatorRequest;

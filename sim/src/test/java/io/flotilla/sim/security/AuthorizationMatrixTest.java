@@ -1,15 +1,16 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
-import static io.flotilla.sim.AclCluster.EVERYTHING;
-import static io.flotilla.sim.AclCluster.errors;
+import static io.flotilla.sim.security.AclCluster.EVERYTHING;
+import static io.flotilla.sim.security.AclCluster.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.sim.AclCluster.Right;
-import io.flotilla.sim.RequiredRights.Row;
-import io.flotilla.sim.RequiredRights.Target;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.security.AclCluster.Right;
+import io.flotilla.sim.security.RequiredRights.Row;
+import io.flotilla.sim.security.RequiredRights.Target;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.frame.ErrorCode;
@@ -65,7 +66,7 @@ class AuthorizationMatrixTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.flotilla.sim.RequiredRights#all")
+    @MethodSource("io.flotilla.sim.security.RequiredRights#all")
     void eachRightIsNeededAndTogetherTheySuffice(Row row) {
         Target topic =
                 new Target(AclCluster.TOPIC, cluster.topic(AclCluster.TOPIC).id());

@@ -1,8 +1,9 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.fs.SmallFiles;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AlterClientQuotasRequest;

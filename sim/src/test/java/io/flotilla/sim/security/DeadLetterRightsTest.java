@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
 import static io.flotilla.broker.security.acl.Operation.ALTER_CONFIGS;
 import static io.flotilla.broker.security.acl.Operation.CREATE;
@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.sim.AclCluster.Right;
+import io.flotilla.sim.security.AclCluster.Right;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.message.AlterConfigsRequest;

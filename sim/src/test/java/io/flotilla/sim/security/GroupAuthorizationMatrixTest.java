@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,11 +1,12 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
-import static io.flotilla.sim.AclCluster.EVERYTHING;
-import static io.flotilla.sim.AclCluster.errors;
+import static io.flotilla.sim.security.AclCluster.EVERYTHING;
+import static io.flotilla.sim.security.AclCluster.errors;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ApiMessage;

@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
 import static io.flotilla.broker.security.acl.Operation.ALTER;
 import static io.flotilla.broker.security.acl.Operation.ALTER_CONFIGS;
@@ -13,7 +13,7 @@ import static io.flotilla.broker.security.acl.Operation.WRITE;
 
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.sim.AclCluster.Right;
+import io.flotilla.sim.security.AclCluster.Right;
 import io.flotilla.sim.world.HeapAllocator;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
@@ -109,12 +109,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The rights that each API needs in Kafka 4.4, and those of Flotilla's private APIs, each with a request that needs them. */
-final class RequiredRights {
+public final class RequiredRights {
     /** A group that exists throughout. */
     static final String KEPT_GROUP = "kept";
 
     /** The topic that a request names. */
-    record Target(String name, UUID id) {}
+    public record Target(String name, UUID id) {}
 
     /**
      * One kind of request.
@@ -122,7 +122,7 @@ final class RequiredRights {
      * @param rights all of which it needs
      * @param alternatives each of which is enough in their place
      */
-    record Row(
+    public record Row(
             String title,
             BiFunction<Target, Integer, ApiMessage> request,
             List<Right> rights,
@@ -137,14 +137,14 @@ final class RequiredRights {
             return new Row(title, request, rights, alternatives, min, max);
         }
 
-        List<Integer> versions() {
+        public List<Integer> versions() {
             return IntStream.rangeClosed(minVersion, maxVersion)
                     .filter(version -> api().supports((short) version))
                     .boxed()
                     .toList();
         }
 
-        ApiKey api() {
+        public ApiKey api() {
             return ApiKey.of(request.apply(new Target("", new UUID(0, 0)), minVersion)
                             .apiKey())
                     .orElseThrow();
@@ -158,7 +158,7 @@ final class RequiredRights {
 
     private RequiredRights() {}
 
-    static List<Row> all() {
+    public static List<Row> all() {
         return Stream.of(
                         records(),
                         topics(),
@@ -528,7 +528,7 @@ final class RequiredRights {
                         group(DELETE)));
     }
 
-    static ApiMessage joinStreamsGroup(String groupId, StreamsGroupHeartbeatRequest.Subtopology subtopology) {
+    public static ApiMessage joinStreamsGroup(String groupId, StreamsGroupHeartbeatRequest.Subtopology subtopology) {
         return StreamsGroupHeartbeatRequest.builder()
                 .groupId(groupId)
                 .memberId("m")
@@ -862,7 +862,7 @@ final class RequiredRights {
                         cluster(ALTER)));
     }
 
-    static ProduceRequest produce(Target topic, boolean transactional) {
+    public static ProduceRequest produce(Target topic, boolean transactional) {
         try (RecordBatchBuilder batch = new RecordBatchBuilder(HeapAllocator.INSTANCE)) {
             if (transactional) {
                 batch.producer(7, (short) 0, 0).transactional();
@@ -900,11 +900,11 @@ final class RequiredRights {
         return new Row(title, request, List.of(rights), List.of(), 0, 99);
     }
 
-    static Right topic(Operation operation) {
+    public static Right topic(Operation operation) {
         return new Right(operation, ResourceType.TOPIC);
     }
 
-    static Right group(Operation operation) {
+    public static Right group(Operation operation) {
         return new Right(operation, ResourceType.GROUP);
     }
 

@@ -1,13 +1,13 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
 import static io.flotilla.broker.security.acl.Operation.DELETE;
 import static io.flotilla.broker.security.acl.Operation.DESCRIBE;
 import static io.flotilla.broker.security.acl.Operation.READ;
-import static io.flotilla.sim.RequiredRights.group;
-import static io.flotilla.sim.RequiredRights.row;
-import static io.flotilla.sim.RequiredRights.topic;
+import static io.flotilla.sim.security.RequiredRights.group;
+import static io.flotilla.sim.security.RequiredRights.row;
+import static io.flotilla.sim.security.RequiredRights.topic;
 
-import io.flotilla.sim.RequiredRights.Row;
+import io.flotilla.sim.security.RequiredRights.Row;
 import io.flotilla.wire.message.AlterShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DeleteShareGroupOffsetsRequest;
 import io.flotilla.wire.message.DescribeExpiredRequest;

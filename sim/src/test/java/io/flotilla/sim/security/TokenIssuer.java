@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

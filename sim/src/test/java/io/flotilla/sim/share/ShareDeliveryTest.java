@@ -1,11 +1,15 @@
-package io.flotilla.sim;
+package io.flotilla.sim.share;
 
-import static io.flotilla.sim.AclCluster.EVERYTHING;
-import static io.flotilla.sim.AclCluster.TOPIC;
-import static io.flotilla.sim.AclCluster.errors;
+import static io.flotilla.sim.security.AclCluster.EVERYTHING;
+import static io.flotilla.sim.security.AclCluster.TOPIC;
+import static io.flotilla.sim.security.AclCluster.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.broker.security.acl.Operation;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.monitor.MetricsTest;
+import io.flotilla.sim.security.AclCluster;
+import io.flotilla.sim.security.RequiredRights;
 import io.flotilla.sim.workloads.ConfigRequests;
 import io.flotilla.sim.world.SimClient;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,7 +1,8 @@
-package io.flotilla.sim;
+package io.flotilla.sim.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.CalmCluster;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.AddOffsetsToTxnRequest;
 import io.flotilla.wire.message.AddOffsetsToTxnResponse;
@@ -35,12 +36,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** A transactional producer that sends single requests when a test says so. Its coordinator is broker 1, that of its group broker 2. */
-final class ScriptedProducer {
+public final class ScriptedProducer {
     static final String ID = "tx";
     static final String GROUP = "g";
-    static final String TOPIC = "t";
+    public static final String TOPIC = "t";
     static final int COORDINATOR = 1;
-    static final int GROUP_COORDINATOR = 2;
+    public static final int GROUP_COORDINATOR = 2;
 
     private final CalmCluster cluster;
     long id = 1;
@@ -52,12 +53,12 @@ final class ScriptedProducer {
     /** How requests from version 6 of TxnOffsetCommit on name the topic. */
     UUID topicId = new UUID(0, 0);
 
-    ScriptedProducer(CalmCluster cluster) {
+    public ScriptedProducer(CalmCluster cluster) {
         this.cluster = cluster;
     }
 
     /** Creates the internal topics, and the topic with one partition on these brokers. */
-    void createTopics(Integer... replicas) {
+    public void createTopics(Integer... replicas) {
         create("__transaction_state", COORDINATOR);
         create("__consumer_offsets", GROUP_COORDINATOR);
         create(TOPIC, replicas);
@@ -79,7 +80,7 @@ final class ScriptedProducer {
                 .isEqualTo(ErrorCode.NONE);
     }
 
-    void deleteTopic(String name) {
+    public void deleteTopic(String name) {
         DeleteTopicsRequest delete = DeleteTopicsRequest.builder()
                 .topics(List.of(DeleteTopicsRequest.Topic.builder().name(name).build()))
                 .timeoutMs(5_000)
@@ -90,7 +91,7 @@ final class ScriptedProducer {
                 .isEqualTo(ErrorCode.NONE);
     }
 
-    ErrorCode init() {
+    public ErrorCode init() {
         InitProducerIdRequest request = InitProducerIdRequest.builder()
                 .transactionalId(ID)
                 .transactionTimeoutMs(600_000)
@@ -103,7 +104,7 @@ final class ScriptedProducer {
         return ErrorCode.of(response.errorCode());
     }
 
-    List<ErrorCode> addPartitions(int version, String... topics) {
+    public List<ErrorCode> addPartitions(int version, String... topics) {
         AddPartitionsToTxnRequest request = AddPartitionsToTxnRequest.builder()
                 .v3AndBelowTransactionalId(ID)
                 .v3AndBelowProducerId(id)
@@ -117,13 +118,13 @@ final class ScriptedProducer {
                 .toList();
     }
 
-    ErrorCode addOffsets() {
+    public ErrorCode addOffsets() {
         AddOffsetsToTxnRequest request = new AddOffsetsToTxnRequest(ID, id, epoch, GROUP);
         return ErrorCode.of(
                 ask(COORDINATOR, request, 4, AddOffsetsToTxnResponse.class).errorCode());
     }
 
-    CompletableFuture<ErrorCode> produce(int broker, int version, int sequence) {
+    public CompletableFuture<ErrorCode> produce(int broker, int version, int sequence) {
         ByteBuf batch;
         try (RecordBatchBuilder builder = new RecordBatchBuilder(UnpooledByteBufAllocator.DEFAULT)) {
             batch = builder.producer(id, epoch, sequence)
@@ -149,7 +150,7 @@ final class ScriptedProducer {
                         answer.responses().get(0).partitionResponses().get(0).errorCode()));
     }
 
-    CompletableFuture<ErrorCode> commitOffset(int version, long offset) {
+    public CompletableFuture<ErrorCode> commitOffset(int version, long offset) {
         return commitOffset(version, offset, -1, "");
     }
 
@@ -173,7 +174,7 @@ final class ScriptedProducer {
                         ErrorCode.of(answer.topics().get(0).partitions().get(0).errorCode()));
     }
 
-    OffsetFetchResponse.Partition fetchOffset(boolean requireStable) {
+    public OffsetFetchResponse.Partition fetchOffset(boolean requireStable) {
         OffsetFetchRequest request = OffsetFetchRequest.builder()
                 .groupId(GROUP)
                 .topics(List.of(new OffsetFetchRequest.Topic(TOPIC, List.of(0))))
@@ -186,7 +187,7 @@ final class ScriptedProducer {
                 .get(0);
     }
 
-    ErrorCode end(int version, boolean commit) {
+    public ErrorCode end(int version, boolean commit) {
         EndTxnResponse response =
                 ask(COORDINATOR, new EndTxnRequest(ID, id, epoch, commit), version, EndTxnResponse.class);
         if (response.producerId() >= 0) {
@@ -215,7 +216,7 @@ final class ScriptedProducer {
                         .toList());
     }
 
-    DescribeTransactionsResponse.Transaction describe() {
+    public DescribeTransactionsResponse.Transaction describe() {
         return ask(
                         COORDINATOR,
                         new DescribeTransactionsRequest(List.of(ID), false),
@@ -225,7 +226,7 @@ final class ScriptedProducer {
                 .get(0);
     }
 
-    <R extends ApiMessage> R ask(int broker, ApiMessage request, int version, Class<R> type) {
+    public <R extends ApiMessage> R ask(int broker, ApiMessage request, int version, Class<R> type) {
         return cluster.await(cluster.call(broker, request, version, type, answer -> answer));
     }
 }

@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,17 +41,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A simulated cluster without random faults, and one transactional producer. The oracle and the checker watch as in any run. */
-final class TransactionCluster {
+public final class TransactionCluster {
     static final String COORDINATOR = "__transaction_state-0";
 
     private static final int TIMEOUT_MS = 3_000;
     private static final long PATIENCE = 30 * SimWorld.SECOND;
 
     private final SimWorld world = new SimWorld(1, new Trace(false));
-    final History history = new History(() -> world.now() / SimWorld.MILLIS);
+    public final History history = new History(() -> world.now() / SimWorld.MILLIS);
     private final Oracle oracle = new Oracle(world);
-    final SimNetwork network = new SimNetwork(world);
-    final SimCluster brokers;
+    public final SimNetwork network = new SimNetwork(world);
+    public final SimCluster brokers;
     final TransactionalProducer producer;
     private final SimClient client = new SimClient("producer", "10.0.1.1", world, network);
     private final SimClient other = new SimClient("other", "10.0.1.2", world, network);
@@ -62,7 +62,7 @@ final class TransactionCluster {
     }
 
     /** The same, with an object store if {@code tiered}. */
-    TransactionCluster(int size, Variant variant, Protocol protocol, boolean tiered) {
+    public TransactionCluster(int size, Variant variant, Protocol protocol, boolean tiered) {
         brokers = new SimCluster(
                 size, 1, world, network, oracle, variant, tiered, tiered ? TierWorkload.PROPERTIES : Map.of());
         brokers.all().forEach(SimBroker::start);
@@ -76,7 +76,7 @@ final class TransactionCluster {
     }
 
     /** Creates a topic with one partition; {@link KeyedRecords} decides by its name whether it is compacted. */
-    Partition create(String topic, List<Integer> replicas) {
+    public Partition create(String topic, List<Integer> replicas) {
         CreateTopicsRequest request = CreateTopicsRequest.builder()
                 .topics(List.of(CreateTopicsRequest.Topic.builder()
                         .name(topic)
@@ -113,14 +113,14 @@ final class TransactionCluster {
     }
 
     /** Returns the leader of a partition, given as {@code topic-N}, or 0. */
-    int leaderOf(String partition) {
+    public int leaderOf(String partition) {
         return replicasOf(partition).stream()
                 .filter(id -> replica(brokers.broker(id), partition).isLeading())
                 .findFirst()
                 .orElse(0);
     }
 
-    static Replica replica(SimBroker broker, String partition) {
+    public static Replica replica(SimBroker broker, String partition) {
         return broker.broker().replicas().all().stream()
                 .filter(replica -> replica.name().equals(partition))
                 .findFirst()
@@ -128,7 +128,7 @@ final class TransactionCluster {
     }
 
     /** Sends a request as an administrator, and returns the response, or null if none came. */
-    <R extends ApiMessage> R call(int broker, ApiMessage request, Class<R> type) {
+    public <R extends ApiMessage> R call(int broker, ApiMessage request, Class<R> type) {
         List<R> responses = new ArrayList<>();
         other.after(0, () -> other.call(broker, request, type, 2 * TIMEOUT_MS, responses::add));
         runUntil(() -> !responses.isEmpty());
@@ -136,7 +136,7 @@ final class TransactionCluster {
     }
 
     /** Begins a transaction and writes a batch to each partition. */
-    void write(Partition... partitions) {
+    public void write(Partition... partitions) {
         assertThat(write(10_000, partitions)).isEqualTo(Status.OK);
     }
 
@@ -153,11 +153,11 @@ final class TransactionCluster {
         return new Write(partition, keys, compacted ? KeyedRecords.unique(partition, keys) : List.of());
     }
 
-    void commit() {
+    public void commit() {
         assertThat(await(producer::commit)).isEqualTo(Status.OK);
     }
 
-    void abort() {
+    public void abort() {
         assertThat(await(producer::abort)).isEqualTo(Status.OK);
     }
 
@@ -175,7 +175,7 @@ final class TransactionCluster {
     }
 
     /** Waits until all transactions are complete, and returns what the checker finds. */
-    List<Violation> check() {
+    public List<Violation> check() {
         settle();
         run(1_000);
         settle();
@@ -186,7 +186,7 @@ final class TransactionCluster {
         return Checker.check(history);
     }
 
-    void settle() {
+    public void settle() {
         runUntil(() -> brokers.unfinished(oracle) == null);
     }
 
@@ -197,12 +197,12 @@ final class TransactionCluster {
         return result.get(0);
     }
 
-    void run(long millis) {
+    public void run(long millis) {
         long until = world.now() + millis * SimWorld.MILLIS;
         runUntil(() -> world.now() >= until);
     }
 
-    void runUntil(BooleanSupplier condition) {
+    public void runUntil(BooleanSupplier condition) {
         long deadline = world.now() + PATIENCE;
         while (!condition.getAsBoolean()) {
             if (world.now() > deadline) {

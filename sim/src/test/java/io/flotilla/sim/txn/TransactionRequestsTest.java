@@ -1,7 +1,7 @@
-package io.flotilla.sim;
+package io.flotilla.sim.txn;
 
-import static io.flotilla.sim.ScriptedProducer.COORDINATOR;
-import static io.flotilla.sim.ScriptedProducer.TOPIC;
+import static io.flotilla.sim.txn.ScriptedProducer.COORDINATOR;
+import static io.flotilla.sim.txn.ScriptedProducer.TOPIC;
 import static io.flotilla.wire.frame.ErrorCode.COORDINATOR_NOT_AVAILABLE;
 import static io.flotilla.wire.frame.ErrorCode.ILLEGAL_GENERATION;
 import static io.flotilla.wire.frame.ErrorCode.INVALID_PRODUCER_EPOCH;
@@ -24,6 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.broker.model.PartitionId;
 import io.flotilla.broker.replica.Replica;
 import io.flotilla.log.index.AbortedTransaction;
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.DescribeTransactionsResponse;

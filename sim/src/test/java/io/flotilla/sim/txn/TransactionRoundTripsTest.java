@@ -1,9 +1,11 @@
-package io.flotilla.sim;
+package io.flotilla.sim.txn;
 
-import static io.flotilla.sim.ScriptedProducer.TOPIC;
+import static io.flotilla.sim.txn.ScriptedProducer.TOPIC;
 import static io.flotilla.wire.frame.ErrorCode.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.sim.CalmCluster;
+import io.flotilla.sim.Seeds;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimWorld;
 import org.junit.jupiter.api.AfterEach;

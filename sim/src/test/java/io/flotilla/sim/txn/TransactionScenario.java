@@ -1,4 +1,4 @@
-package io.flotilla.sim;
+package io.flotilla.sim.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.flotilla.broker.replica.Replica;
 import io.flotilla.check.Partition;
 import io.flotilla.check.Violation;
 import io.flotilla.check.Violation.Kind;
+import io.flotilla.sim.WrongVariant;
 import io.flotilla.sim.workloads.KeyedRecords;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Status;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** For each safety rule of transactions, the race that a broker without it loses. Random faults arrange some of these only rarely. */
-enum TransactionScenario {
+public enum TransactionScenario {
     /** The coordinator is cut off from its followers when the commit arrives, but still reaches one of two partitions. */
     COORDINATOR_LOSES_ITS_PREPARE_RECORD(WrongVariant.MARKERS_BEFORE_PREPARE_COMMITS, Kind.TORN_TRANSACTION, 5) {
         @Override
@@ -126,10 +127,10 @@ enum TransactionScenario {
         }
     };
 
-    final WrongVariant wrong;
+    public final WrongVariant wrong;
 
     /** What the checker reports for the wrong broker. */
-    final Kind finding;
+    public final Kind finding;
 
     private final int brokers;
 
@@ -141,7 +142,7 @@ enum TransactionScenario {
 
     abstract void play(TransactionCluster cluster);
 
-    List<Violation> run(Variant variant, Protocol protocol) {
+    public List<Violation> run(Variant variant, Protocol protocol) {
         TransactionCluster cluster = new TransactionCluster(brokers, variant, protocol);
         play(cluster);
         return cluster.check();

@@ -1,8 +1,10 @@
-package io.flotilla.sim;
+package io.flotilla.sim.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.check.Partition;
+import io.flotilla.sim.Seeds;
+import io.flotilla.sim.WrongVariantsTest;
 import io.flotilla.sim.workloads.transactions.TransactionalProducer.Protocol;
 import io.flotilla.sim.world.SimBroker;
 import io.flotilla.sim.world.SimWorld;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands and the console's pages on one secured broker with the schema registry. */
 @Tag("ci")
-class SchemasTest {
+class SchemaCommandsTest {
     private static final String ITEM = "{\"name\": \"item\", \"type\": \"string\"}";
     private static final String COUNT = "{\"name\": \"count\", \"type\": \"int\"}";
     private static final String NOTE =

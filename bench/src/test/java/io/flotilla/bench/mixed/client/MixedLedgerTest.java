@@ -8,7 +8,7 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-class LedgerTest {
+class MixedLedgerTest {
     private static final TopicPartition PARTITION = new TopicPartition("events", 0);
     private static final Entry FIRST = new Entry(0, 100, NOT_COMPACTED);
     private static final Entry SECOND = new Entry(1, 101, NOT_COMPACTED);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** How the answers of group coordinators become responses. */
-final class GroupCalls {
+public final class GroupCalls {
     private GroupCalls() {}
 
     /** The response to a request about one group; a coordinator's refusal fails it, for the dispatcher to answer. */
@@ -22,7 +22,7 @@ final class GroupCalls {
     }
 
     /** One part of a response about several groups; a coordinator's refusal is a part too. */
-    static <T, R> CompletableFuture<R> part(
+    public static <T, R> CompletableFuture<R> part(
             CompletableFuture<T> answer, Function<T, R> part, Function<ErrorCode, R> refused) {
         return answer.handle((result, thrown) -> {
             if (thrown == null) {

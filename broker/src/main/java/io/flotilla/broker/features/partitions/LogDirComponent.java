@@ -2,7 +2,6 @@ package io.flotilla.broker.features.partitions;
 
 import io.flotilla.broker.api.admin.AlterReplicaLogDirsHandler;
 import io.flotilla.broker.api.admin.DescribeLogDirsHandler;
-import io.flotilla.broker.api.tier.DescribeTopicSizesHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.BalanceProperties;
 import io.flotilla.broker.config.properties.StorageProperties;
@@ -15,6 +14,7 @@ import io.flotilla.broker.memory.Lease;
 import io.flotilla.broker.memory.MemoryPool;
 import io.flotilla.broker.memory.Pool;
 import io.flotilla.broker.metrics.Metrics;
+import io.flotilla.broker.objectstore.api.DescribeTopicSizesHandler;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.flush.DiskLoad;

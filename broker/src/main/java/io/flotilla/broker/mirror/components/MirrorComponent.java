@@ -1,4 +1,4 @@
-package io.flotilla.broker.features.mirroring;
+package io.flotilla.broker.mirror.components;
 
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.core.BrokerParts;

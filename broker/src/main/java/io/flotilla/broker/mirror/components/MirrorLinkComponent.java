@@ -1,6 +1,5 @@
-package io.flotilla.broker.features.mirroring;
+package io.flotilla.broker.mirror.components;
 
-import io.flotilla.broker.api.group.CopyGroupOffsetsHandler;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.core.BrokerParts;
@@ -9,6 +8,7 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.mirror.LinkReports;
 import io.flotilla.broker.mirror.link.AlterMirrorHandler;
+import io.flotilla.broker.mirror.link.CopyGroupOffsetsHandler;
 import io.flotilla.broker.mirror.link.LinkServices;
 import io.flotilla.broker.mirror.link.Links;
 import io.flotilla.broker.mirror.link.ReportReturnHandler;

@@ -1,2 +1,2 @@
 /** Components that mirror another cluster. */
-package io.flotilla.broker.features.mirroring;
+package io.flotilla.broker.mirror.components;

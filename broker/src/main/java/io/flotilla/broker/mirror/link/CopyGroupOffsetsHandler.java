@@ -1,5 +1,6 @@
-package io.flotilla.broker.api.group;
+package io.flotilla.broker.mirror.link;
 
+import io.flotilla.broker.api.group.GroupCalls;
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.group.GroupCoordinators;

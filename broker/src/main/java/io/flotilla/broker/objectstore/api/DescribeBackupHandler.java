@@ -1,19 +1,19 @@
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
-import io.flotilla.broker.clusterbackup.BackupMonitor;
-import io.flotilla.broker.clusterbackup.StateBackups;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.cluster.BackupMonitor;
+import io.flotilla.broker.objectstore.cluster.StateBackups;
+import io.flotilla.broker.objectstore.restore.RemoteCalls;
+import io.flotilla.broker.objectstore.write.BackupAlert;
+import io.flotilla.broker.objectstore.write.BackupStatus;
+import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
-import io.flotilla.broker.tier.BackupAlert;
-import io.flotilla.broker.tier.BackupStatus;
-import io.flotilla.broker.tier.TieredPartitions;
-import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.DescribeBackupRequest;
 import io.flotilla.wire.message.DescribeBackupResponse;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;

@@ -1,7 +1,7 @@
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
-import io.flotilla.broker.clusterbackup.RestoreCheck;
 import io.flotilla.broker.controller.MetadataLeader;
+import io.flotilla.broker.objectstore.cluster.RestoreCheck;
 import io.flotilla.broker.request.RequestContext;
 import io.flotilla.broker.security.audit.Change;
 import io.flotilla.wire.message.FinishRestoreRequest;

@@ -1,15 +1,15 @@
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.backup.Catalog;
+import io.flotilla.broker.objectstore.restore.RemoteCalls;
+import io.flotilla.broker.objectstore.restore.RestoreRights;
+import io.flotilla.broker.objectstore.restore.TopicRescue;
+import io.flotilla.broker.objectstore.restore.TopicRestore;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
-import io.flotilla.broker.restore.RestoreRights;
-import io.flotilla.broker.restore.TopicRescue;
-import io.flotilla.broker.restore.TopicRestore;
-import io.flotilla.broker.tier.backup.Catalog;
 import io.flotilla.wire.message.ListSavedTopicsRequest;
 import io.flotilla.wire.message.ListSavedTopicsResponse;
 import io.flotilla.wire.message.SavedTopic;

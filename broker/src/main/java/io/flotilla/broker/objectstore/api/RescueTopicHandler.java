@@ -1,4 +1,4 @@
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
@@ -7,13 +7,13 @@ import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.model.Identifiers;
+import io.flotilla.broker.objectstore.restore.RestoreRights;
+import io.flotilla.broker.objectstore.restore.StoreJobs;
+import io.flotilla.broker.objectstore.restore.TopicRescue;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RestoreRights;
-import io.flotilla.broker.restore.StoreJobs;
-import io.flotilla.broker.restore.TopicRescue;
 import io.flotilla.broker.security.acl.Authorizer;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.security.acl.Permissions;

@@ -1,14 +1,14 @@
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
-import io.flotilla.broker.clusterbackup.StateRestore;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.cluster.StateRestore;
+import io.flotilla.broker.objectstore.restore.RemoteCalls;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreClusterResponse;
 import java.util.List;

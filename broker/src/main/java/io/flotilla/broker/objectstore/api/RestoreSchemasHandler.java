@@ -1,4 +1,4 @@
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -6,14 +6,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.restore.RemoteCalls;
+import io.flotilla.broker.objectstore.restore.SchemaMerge;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
-import io.flotilla.broker.restore.SchemaMerge;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Superseded;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.format.CorruptObjectException;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
@@ -6,14 +6,14 @@ import io.flotilla.broker.env.RandomSource;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.model.Identifiers;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.restore.RestoreRights;
+import io.flotilla.broker.objectstore.restore.StoreJobs;
+import io.flotilla.broker.objectstore.restore.TopicRestore;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RestoreRights;
-import io.flotilla.broker.restore.StoreJobs;
-import io.flotilla.broker.restore.TopicRestore;
 import io.flotilla.broker.security.audit.Change;
-import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.wire.message.RestoreTopicRequest;
 import io.flotilla.wire.message.RestoreTopicResponse;
 import java.util.List;

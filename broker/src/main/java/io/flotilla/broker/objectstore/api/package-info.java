@@ -1,5 +1,5 @@
 /** The private requests by which commands restore, verify and describe what is in the object store. */
 @NullMarked
-package io.flotilla.broker.api.tier;
+package io.flotilla.broker.objectstore.api;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.backup;
+package io.flotilla.broker.objectstore.backup;
 
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.read.ConfigLayers;

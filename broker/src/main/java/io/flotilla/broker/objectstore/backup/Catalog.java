@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.backup;
+package io.flotilla.broker.objectstore.backup;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.backup;
+package io.flotilla.broker.objectstore.backup;
 
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Manifest;

@@ -3,6 +3,6 @@
  * and committed offsets. {@code docs/internals/tiered-formats.md} has the keys and layouts.
  */
 @NullMarked
-package io.flotilla.broker.tier.backup;
+package io.flotilla.broker.objectstore.backup;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,13 +1,13 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.controller.MetadataLeader;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.metadata.MetadataCache;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.tier.StoreCalls;
-import io.flotilla.broker.tier.TierServices;
-import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.write.StoreCalls;
+import io.flotilla.broker.objectstore.write.TierServices;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
-import io.flotilla.broker.tier.BackupAlert;
-import io.flotilla.broker.tier.TierServices;
-import io.flotilla.broker.tier.TieredPartitions;
+import io.flotilla.broker.objectstore.write.BackupAlert;
+import io.flotilla.broker.objectstore.write.TierServices;
+import io.flotilla.broker.objectstore.write.TieredPartitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,14 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.resume.UnsavedRecords;
 import io.flotilla.broker.resume.UnsavedRecords.Range;
-import io.flotilla.broker.tier.backup.BackupMode;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ApiKey;
 import io.flotilla.wire.message.DescribeBackupRequest;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import io.flotilla.broker.config.BrokerSettings;
 import io.flotilla.broker.config.properties.Tiering;
@@ -13,10 +13,10 @@ import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.metadata.mirror.MirrorTopic;
 import io.flotilla.broker.metadata.security.AclRecords;
 import io.flotilla.broker.metadata.security.ScramUsers;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.quota.QuotaTable;
 import io.flotilla.broker.security.acl.Acls;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.wire.message.ClusterConfigRecord;
 import io.flotilla.wire.message.Message;
 import io.flotilla.wire.message.SavedCluster;

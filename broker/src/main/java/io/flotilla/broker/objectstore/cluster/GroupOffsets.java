@@ -1,4 +1,4 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.group.GroupCoordinators;

@@ -1,13 +1,13 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.tier.DeletedTopics;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.undo.Undoable;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.undo.Undoable;
+import io.flotilla.broker.objectstore.write.DeletedTopics;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.message.SavedTopic;
 import java.io.IOException;

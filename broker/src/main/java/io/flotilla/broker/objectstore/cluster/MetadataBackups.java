@@ -1,18 +1,18 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.flotilla.broker.clusterbackup.StateAudit.SavedFolder;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.UploadProperties;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.cluster.StateAudit.SavedFolder;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedTopic;

@@ -1,21 +1,21 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.flotilla.broker.clusterbackup.StateAudit.SavedFolder;
 import io.flotilla.broker.config.read.ConfigLayers;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.cluster.StateAudit.SavedFolder;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ControllerClient;
 import io.flotilla.broker.resume.SafeOffsets;
 import io.flotilla.broker.resume.UnsavedRecords;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.broker.tier.backup.Revision;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.message.SavedOffsets;
 import io.flotilla.wire.message.SavedOffsets.Offset;

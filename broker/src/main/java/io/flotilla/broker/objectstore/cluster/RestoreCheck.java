@@ -1,11 +1,11 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicInfo;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
 import io.flotilla.broker.security.acl.Acl;
 import io.flotilla.broker.security.acl.ResourceType;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.message.CheckRestoreRequest;

@@ -1,11 +1,11 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.flotilla.broker.tier.AuditSchedule;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.write.AuditSchedule;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static io.flotilla.wire.message.Message.ZERO_UUID;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -9,13 +9,13 @@ import io.flotilla.broker.coordinator.CoordinatorException;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.undo.Undoable;
+import io.flotilla.broker.objectstore.write.BackupAlert;
+import io.flotilla.broker.objectstore.write.TierSettings;
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.broker.request.ControllerClient;
-import io.flotilla.broker.tier.BackupAlert;
-import io.flotilla.broker.tier.TierSettings;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.broker.tier.undo.Undoable;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import java.io.IOException;

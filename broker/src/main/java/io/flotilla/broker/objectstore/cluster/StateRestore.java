@@ -1,8 +1,7 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.flotilla.broker.clusterbackup.StatePart.Settings;
 import io.flotilla.broker.config.listeners.SaslProperties;
 import io.flotilla.broker.config.properties.BrokerProperties;
 import io.flotilla.broker.controller.MetadataLeader;
@@ -10,8 +9,9 @@ import io.flotilla.broker.coordinator.Outcome;
 import io.flotilla.broker.metadata.ConfigResource;
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.cluster.StatePart.Settings;
 import io.flotilla.broker.request.ApiException;
-import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.wire.message.RestoreClusterRequest;
 import io.flotilla.wire.message.RestoreClusterResponse;
 import io.flotilla.wire.message.SavedCluster;

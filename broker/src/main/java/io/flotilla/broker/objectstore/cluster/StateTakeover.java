@@ -1,15 +1,15 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.lifecycle.Replicas;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.write.BackupAlert;
 import io.flotilla.broker.replica.ReplicaView;
 import io.flotilla.broker.request.ApiException;
-import io.flotilla.broker.tier.BackupAlert;
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.Superseded;
 import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.wire.frame.ErrorCode;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.metadata.MetadataImage;
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.broker.tier.BackupAlert;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.Superseded;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.write.BackupAlert;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.Origin;

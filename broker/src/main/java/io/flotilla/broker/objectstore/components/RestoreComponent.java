@@ -1,17 +1,5 @@
-package io.flotilla.broker.features.objectstore;
+package io.flotilla.broker.objectstore.components;
 
-import io.flotilla.broker.api.tier.DescribeRemoteHandler;
-import io.flotilla.broker.api.tier.FinishRestoreHandler;
-import io.flotilla.broker.api.tier.ListSavedTopicsHandler;
-import io.flotilla.broker.api.tier.RescueTopicHandler;
-import io.flotilla.broker.api.tier.RestoreClusterHandler;
-import io.flotilla.broker.api.tier.RestoreSchemasHandler;
-import io.flotilla.broker.api.tier.RestoreTopicHandler;
-import io.flotilla.broker.api.tier.VerifyRemoteHandler;
-import io.flotilla.broker.clusterbackup.BackupContext;
-import io.flotilla.broker.clusterbackup.GroupOffsets;
-import io.flotilla.broker.clusterbackup.RestoreCheck;
-import io.flotilla.broker.clusterbackup.StateBackups;
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.AuthorizerConfig;
 import io.flotilla.broker.controller.MetadataLeader;
@@ -20,17 +8,30 @@ import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.group.GroupCoordinators;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.api.DescribeRemoteHandler;
+import io.flotilla.broker.objectstore.api.FinishRestoreHandler;
+import io.flotilla.broker.objectstore.api.ListSavedTopicsHandler;
+import io.flotilla.broker.objectstore.api.RescueTopicHandler;
+import io.flotilla.broker.objectstore.api.RestoreClusterHandler;
+import io.flotilla.broker.objectstore.api.RestoreSchemasHandler;
+import io.flotilla.broker.objectstore.api.RestoreTopicHandler;
+import io.flotilla.broker.objectstore.api.VerifyRemoteHandler;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.cluster.BackupContext;
+import io.flotilla.broker.objectstore.cluster.GroupOffsets;
+import io.flotilla.broker.objectstore.cluster.RestoreCheck;
+import io.flotilla.broker.objectstore.cluster.StateBackups;
+import io.flotilla.broker.objectstore.restore.RemoteCalls;
+import io.flotilla.broker.objectstore.restore.RestoreRights;
+import io.flotilla.broker.objectstore.restore.SavedTopicSummary;
+import io.flotilla.broker.objectstore.restore.SchemaMerge;
+import io.flotilla.broker.objectstore.restore.StoreJobs;
+import io.flotilla.broker.objectstore.write.TierServices;
 import io.flotilla.broker.request.Access;
 import io.flotilla.broker.request.Handler;
 import io.flotilla.broker.request.RequestContext;
-import io.flotilla.broker.restore.RemoteCalls;
-import io.flotilla.broker.restore.RestoreRights;
-import io.flotilla.broker.restore.SavedTopicSummary;
-import io.flotilla.broker.restore.StoreJobs;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.broker.sharestate.ShareCoordinators;
-import io.flotilla.broker.tier.TierServices;
-import io.flotilla.broker.tier.backup.OffsetFolders;
 import io.flotilla.wire.message.CheckRestoreRequest;
 import io.flotilla.wire.message.CheckRestoreResponse;
 import io.flotilla.wire.message.DescribeSavedTopicRequest;
@@ -104,7 +105,8 @@ public final class RestoreComponent implements Component {
                         jobs, controller, parts.metadata(), parts::layers, parts.authorizer(), parts.environment()),
                 new RestoreClusterHandler(
                         store, offsets, controller, parts.metadata(), AuthorizerConfig.readsGroups(parts.config())),
-                new RestoreSchemasHandler(store, parts.metadata(), parts::newSchemaMerge),
+                new RestoreSchemasHandler(store, parts.metadata(), () -> parts.service(SchemaMerge.Factory.class)
+                        .map(SchemaMerge.Factory::start)),
                 new VerifyRemoteHandler(store, parts.metadata(), parts.replicas()),
                 new DescribeRemoteHandler(this::storeProblem, parts.metadata(), parts.replicas()));
     }

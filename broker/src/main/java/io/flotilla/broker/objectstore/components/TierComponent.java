@@ -1,4 +1,4 @@
-package io.flotilla.broker.features.objectstore;
+package io.flotilla.broker.objectstore.components;
 
 import io.flotilla.broker.component.Component;
 import io.flotilla.broker.config.properties.TopicProperties;
@@ -9,14 +9,14 @@ import io.flotilla.broker.core.BrokerParts;
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataImage;
+import io.flotilla.broker.objectstore.write.DeletedTopics;
+import io.flotilla.broker.objectstore.write.StoreCalls;
+import io.flotilla.broker.objectstore.write.StoreLosses;
+import io.flotilla.broker.objectstore.write.TierMetrics;
+import io.flotilla.broker.objectstore.write.TierServices;
+import io.flotilla.broker.objectstore.write.TierSettings;
+import io.flotilla.broker.objectstore.write.TieredPartitions;
 import io.flotilla.broker.replica.upkeep.Duty;
-import io.flotilla.broker.tier.DeletedTopics;
-import io.flotilla.broker.tier.StoreCalls;
-import io.flotilla.broker.tier.StoreLosses;
-import io.flotilla.broker.tier.TierMetrics;
-import io.flotilla.broker.tier.TierServices;
-import io.flotilla.broker.tier.TierSettings;
-import io.flotilla.broker.tier.TieredPartitions;
 import io.flotilla.log.remote.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;

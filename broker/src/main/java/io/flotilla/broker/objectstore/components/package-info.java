@@ -1,2 +1,2 @@
 /** Components for tiered storage, backups and restores. */
-package io.flotilla.broker.features.objectstore;
+package io.flotilla.broker.objectstore.components;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.generation;
+package io.flotilla.broker.objectstore.generation;
 
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.LogId;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * gone since the restore listed it is no gap: another replica may have read it. Blocks; one thread at a time.
  */
 public final class Download implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(Download.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.generation.Download");
 
     /** What a step has led to. */
     public enum Progress {

@@ -1,6 +1,6 @@
-package io.flotilla.broker.tier.generation;
+package io.flotilla.broker.objectstore.generation;
 
-import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.log.remote.MergeRule;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;

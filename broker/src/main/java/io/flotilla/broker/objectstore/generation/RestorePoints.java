@@ -1,8 +1,8 @@
-package io.flotilla.broker.tier.generation;
+package io.flotilla.broker.objectstore.generation;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.SavedPartition;
-import io.flotilla.broker.tier.backup.Superseded;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.Origin;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.generation;
+package io.flotilla.broker.objectstore.generation;
 
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

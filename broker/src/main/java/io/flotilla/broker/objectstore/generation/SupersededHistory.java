@@ -1,12 +1,12 @@
-package io.flotilla.broker.tier.generation;
+package io.flotilla.broker.objectstore.generation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.SavedPartition;
-import io.flotilla.broker.tier.backup.Superseded;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.Superseded;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.ObjectStoreException;

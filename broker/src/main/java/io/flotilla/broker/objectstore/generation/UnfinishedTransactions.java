@@ -1,6 +1,6 @@
-package io.flotilla.broker.tier.generation;
+package io.flotilla.broker.objectstore.generation;
 
-import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;

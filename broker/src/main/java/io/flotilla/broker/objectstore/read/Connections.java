@@ -1,4 +1,4 @@
-package io.flotilla.broker.remote;
+package io.flotilla.broker.objectstore.read;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.log.remote.Origin;

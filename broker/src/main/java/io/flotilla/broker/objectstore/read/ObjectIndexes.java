@@ -1,4 +1,4 @@
-package io.flotilla.broker.remote;
+package io.flotilla.broker.objectstore.read;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.remote;
+package io.flotilla.broker.objectstore.read;
 
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.log.model.RecordPosition;

@@ -3,6 +3,6 @@
  * and says when to try again. Downloads have threads and memory of their own, so a slow store delays nothing else.
  */
 @NullMarked
-package io.flotilla.broker.remote;
+package io.flotilla.broker.objectstore.read;
 
 import org.jspecify.annotations.NullMarked;

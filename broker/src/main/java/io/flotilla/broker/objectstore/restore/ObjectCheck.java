@@ -1,4 +1,4 @@
-package io.flotilla.broker.restore;
+package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectStore;

@@ -1,9 +1,9 @@
-package io.flotilla.broker.restore;
+package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.broker.env.ClientLoop;
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.objectstore.write.StoreCalls;
 import io.flotilla.broker.request.ApiException;
-import io.flotilla.broker.tier.StoreCalls;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.format.CorruptObjectException;
 import io.flotilla.wire.frame.ErrorCode;

@@ -1,18 +1,20 @@
-package io.flotilla.broker.lifecycle;
+package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Scheduler;
+import io.flotilla.broker.lifecycle.LogRestorer;
+import io.flotilla.broker.lifecycle.Retry;
 import io.flotilla.broker.memory.Pool;
-import io.flotilla.broker.tier.backup.SavedPartition;
-import io.flotilla.broker.tier.generation.Download;
-import io.flotilla.broker.tier.generation.Download.Progress;
-import io.flotilla.broker.tier.generation.Generations;
-import io.flotilla.broker.tier.generation.MergedSources;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.generation.Slots;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
+import io.flotilla.broker.objectstore.generation.Download;
+import io.flotilla.broker.objectstore.generation.Download.Progress;
+import io.flotilla.broker.objectstore.generation.Generations;
+import io.flotilla.broker.objectstore.generation.MergedSources;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.generation.Slots;
 import io.flotilla.log.dir.LogDirectory;
 import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.LogId;
@@ -25,7 +27,6 @@ import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.log.remote.format.ObjectScan;
 import io.flotilla.log.segment.Snapshots;
 import io.flotilla.raft.message.ConfigurationCodec;
-import io.flotilla.raft.quorum.Configuration;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.NullMarked;
  * history. Later replicas copy the leader's log. Thread-safe.
  */
 @NullMarked
-final class RestoredLogs {
+public final class RestoredLogs implements LogRestorer {
     private static final long RETRY_MS = 1_000;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int CONCURRENT_LOGS = 4;
@@ -59,7 +60,7 @@ final class RestoredLogs {
     private final Executor readAhead;
     private final Slots slots = new Slots(CONCURRENT_LOGS);
 
-    RestoredLogs(Environment environment) {
+    public RestoredLogs(Environment environment) {
         this.environment = environment;
         Scheduler scheduler = environment.scheduler();
         boolean hasStore = environment.objectStore() != null;
@@ -67,28 +68,14 @@ final class RestoredLogs {
         this.readAhead = hasStore ? scheduler.pool("flotilla-restore-read", MAX_REQUESTS) : scheduler.blocking();
     }
 
-    /**
-     * Completes, on any thread, with the terms on which the log may be opened. Retries while the replica is wanted, then fails with {@link
-     * ReplicaOpener.DamagedException}.
-     */
-    CompletableFuture<JoiningTerms> create(
-            LogId id,
-            LogDirectory directory,
-            JoiningTerms terms,
-            LogConfig config,
-            EventLoop loop,
-            OpeningOwner owner) {
-        if (terms.restored() == null
-                || terms.members().equals(Configuration.NONE)
-                || directory.logs().contains(id)) {
-            return CompletableFuture.completedFuture(terms);
-        }
-        Creation creation = new Creation(id, directory, terms, config, loop, owner);
+    @Override
+    public CompletableFuture<Result> restore(Target target, EventLoop loop, Waiter waiter) {
+        Creation creation = new Creation(target, loop, waiter);
         return Retry.run(loop, RETRY_MS, creation::attempt, creation::report)
                 .thenCompose(end -> end == Progress.NEEDS_LEADER
                         ? Retry.run(loop, RETRY_MS, creation::findLeader, creation::report)
-                                .thenApply(saved -> terms.knowingNobody())
-                        : CompletableFuture.completedFuture(terms));
+                                .thenApply(saved -> Result.NEEDS_LEADER)
+                        : CompletableFuture.completedFuture(Result.CREATED));
     }
 
     /** The downloads together hold half as much heap as reads of tiered records may, but at least one request each. */
@@ -104,24 +91,18 @@ final class RestoredLogs {
         private final byte[] members;
         private final LogConfig config;
         private final EventLoop loop;
-        private final OpeningOwner owner;
+        private final Waiter waiter;
         private long reportedNanos = environment.clock().nanoTime();
 
-        Creation(
-                LogId id,
-                LogDirectory directory,
-                JoiningTerms terms,
-                LogConfig config,
-                EventLoop loop,
-                OpeningOwner owner) {
-            this.id = id;
-            this.directory = directory;
-            this.origin = terms.restored();
-            this.config = config;
+        Creation(Target target, EventLoop loop, Waiter waiter) {
+            this.id = target.id();
+            this.directory = target.directory();
+            this.origin = target.base();
+            this.config = target.config();
             this.loop = loop;
-            this.owner = owner;
+            this.waiter = waiter;
             ByteBuf configuration = Unpooled.buffer();
-            ConfigurationCodec.write(configuration, terms.members());
+            ConfigurationCodec.write(configuration, target.members());
             this.members = ByteBufUtil.getBytes(configuration);
         }
 
@@ -215,14 +196,14 @@ final class RestoredLogs {
             long now = environment.clock().nanoTime();
             if (now - reportedNanos >= REPORT_NANOS) {
                 reportedNanos = now;
-                owner.damaged(download.describe(), null);
+                waiter.show(download.describe());
             }
         }
 
         private <T> CompletableFuture<T> call(Blocking<T> work) {
             return CompletableFuture.supplyAsync(
                     () -> {
-                        requireWanted();
+                        waiter.requireWanted();
                         try {
                             ObjectStore store = environment.objectStore();
                             if (store == null) {
@@ -238,16 +219,10 @@ final class RestoredLogs {
 
         /** Shows a failure to operators, and returns true for a retry. */
         boolean report(Throwable failure) {
-            requireWanted();
+            waiter.requireWanted();
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            owner.damaged("it waits for its restored history from the object store: " + cause.getMessage(), null);
+            waiter.show("it waits for its restored history from the object store: " + cause.getMessage());
             return true;
-        }
-
-        private void requireWanted() {
-            if (!owner.wants()) {
-                throw new ReplicaOpener.DamagedException("not wanted any more");
-            }
         }
     }
 }

@@ -1,8 +1,8 @@
-package io.flotilla.broker.restore;
+package io.flotilla.broker.objectstore.restore;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;
 import io.flotilla.wire.message.DescribeSavedTopicResponse;

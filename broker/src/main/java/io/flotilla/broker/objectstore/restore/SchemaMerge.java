@@ -1,4 +1,4 @@
-package io.flotilla.broker.restore;
+package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.broker.request.ApiException;
 import io.flotilla.wire.record.Record;
@@ -7,6 +7,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** The schema registry's part in one restore: it takes the records of a saved {@code _schemas}, and merges them into its own state. */
 public interface SchemaMerge {
+    /** The service that the registry shares with the restore. Any thread. */
+    interface Factory {
+        SchemaMerge start();
+    }
+
     /** Takes the next record, off the event loops. The caller keeps its buffers. */
     void add(Record record);
 

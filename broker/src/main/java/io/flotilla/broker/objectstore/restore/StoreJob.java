@@ -1,7 +1,7 @@
-package io.flotilla.broker.restore;
+package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.broker.env.Futures;
-import io.flotilla.broker.tier.StoreCalls;
+import io.flotilla.broker.objectstore.write.StoreCalls;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import java.nio.ByteBuffer;

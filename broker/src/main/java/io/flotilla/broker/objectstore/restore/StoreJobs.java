@@ -1,4 +1,4 @@
-package io.flotilla.broker.restore;
+package io.flotilla.broker.objectstore.restore;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;

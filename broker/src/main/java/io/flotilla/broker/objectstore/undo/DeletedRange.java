@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.undo;
+package io.flotilla.broker.objectstore.undo;
 
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Generation;

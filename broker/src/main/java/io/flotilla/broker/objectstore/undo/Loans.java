@@ -1,11 +1,11 @@
-package io.flotilla.broker.tier.undo;
+package io.flotilla.broker.objectstore.undo;
 
 import io.flotilla.broker.metadata.MetadataImage;
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;

@@ -1,7 +1,7 @@
-package io.flotilla.broker.tier.undo;
+package io.flotilla.broker.objectstore.undo;
 
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.backup.Revision;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Revision;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;

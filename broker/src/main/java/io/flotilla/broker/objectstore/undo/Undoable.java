@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.undo;
+package io.flotilla.broker.objectstore.undo;
 
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
  * this broker. Not thread-safe.
  */
 public final class AuditSchedule {
-    private static final Logger LOG = LoggerFactory.getLogger(AuditSchedule.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.AuditSchedule");
 
     private final TierServices services;
     private long nextPauseMs;

@@ -1,7 +1,7 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.generation.Generations;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.generation.Generations;
 import io.flotilla.log.remote.RemoteObject;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,9 +1,9 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.generation.Generations;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.generation.Generations;
-import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
 import java.io.IOException;

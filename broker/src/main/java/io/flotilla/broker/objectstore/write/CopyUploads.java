@@ -1,9 +1,9 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.metadata.TopicNames;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.generation.Slots;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.generation.Slots;
 import io.flotilla.log.LogBackup;
 import io.flotilla.log.model.DamagedLogException;
 import io.flotilla.log.remote.Generation;

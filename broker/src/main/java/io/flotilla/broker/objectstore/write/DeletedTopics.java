@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.PeriodicTask;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * restored topic has borrowed stay, and keep the topic listed. Runs on the metadata loop.
  */
 public final class DeletedTopics {
-    private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.DeletedTopics");
 
     private final EventLoop loop;
     private final String clusterId;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.replica.ReplicaView;

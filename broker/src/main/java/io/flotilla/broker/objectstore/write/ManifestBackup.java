@@ -1,9 +1,9 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.ListWriter;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.ListWriter;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;

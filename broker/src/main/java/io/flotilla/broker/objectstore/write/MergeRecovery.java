@@ -1,6 +1,6 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.log.remote.MergeRule;
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.ObjectStore;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * It fills the placeholder of a forced recovery in the same way.
  */
 final class MergeRecovery implements Job {
-    private static final Logger LOG = LoggerFactory.getLogger(MergeRecovery.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.MergeRecovery");
 
     /** A listed object that holds all offsets of a missing one, and more. */
     private record Cover(Origin origin, ObjectName name, long size) {}

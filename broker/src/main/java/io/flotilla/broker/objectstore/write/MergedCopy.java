@@ -1,6 +1,6 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.broker.tier.backup.BackupMode;
+import io.flotilla.broker.objectstore.backup.BackupMode;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Origin;
 import io.flotilla.log.remote.RemoteObject;

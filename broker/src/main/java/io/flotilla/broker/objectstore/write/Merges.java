@@ -1,8 +1,8 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.env.EventLoop;
+import io.flotilla.broker.objectstore.generation.Slots;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.tier.generation.Slots;
 import io.flotilla.log.remote.MergeRule;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;

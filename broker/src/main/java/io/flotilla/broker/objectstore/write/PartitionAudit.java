@@ -1,8 +1,8 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.flotilla.broker.tier.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Folders;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import io.flotilla.log.remote.RemoteObject;

@@ -1,13 +1,13 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.backup.ListWriter;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.generation.Generations;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.backup.ListWriter;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.generation.Generations;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.generation.SavedGeneration;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.RemoteObject;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * turns. Used on the replica's loop.
  */
 final class PartitionCopy {
-    private static final Logger LOG = LoggerFactory.getLogger(PartitionCopy.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.PartitionCopy");
 
     private final Leadership leader;
     private final UndoWindow undo;

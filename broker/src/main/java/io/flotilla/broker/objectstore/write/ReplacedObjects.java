@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.log.remote.ObjectName;
 import io.flotilla.log.remote.RemoteObject;

@@ -1,6 +1,6 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
 import io.flotilla.log.StoredRecords;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,7 +1,7 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.env.EventLoop;
-import io.flotilla.broker.remote.StoreHealth;
+import io.flotilla.broker.objectstore.read.StoreHealth;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStoreException;
 import java.io.IOException;

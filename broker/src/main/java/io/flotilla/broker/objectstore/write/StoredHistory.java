@@ -1,12 +1,12 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.backup.SavedPartition;
-import io.flotilla.broker.tier.generation.Generations;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
+import io.flotilla.broker.objectstore.generation.Generations;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ManifestChange;
 import io.flotilla.log.remote.ObjectName;

@@ -1,9 +1,9 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.metadata.TopicNames;
+import io.flotilla.broker.objectstore.backup.Superseded;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.tier.backup.Superseded;
-import io.flotilla.broker.tier.generation.SupersededHistory;
 import io.flotilla.log.remote.ObjectStore.Listed;
 import io.flotilla.log.remote.Origin;
 import java.util.HashSet;

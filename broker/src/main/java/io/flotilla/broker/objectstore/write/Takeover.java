@@ -1,15 +1,15 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.SavedPartition;
-import io.flotilla.broker.tier.generation.Generations;
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.generation.SupersededHistory;
-import io.flotilla.broker.tier.undo.UndoList;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
+import io.flotilla.broker.objectstore.generation.Generations;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
+import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.log.remote.ObjectStore.Listed;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>A successor's saves look the same. So the leader reads first, then confirms its leadership, and changes only what it has read.
  */
 final class Takeover implements Job {
-    private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.Takeover");
 
     private final Leadership leader;
     private final Origin origin;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.metrics.Counter;
 import io.flotilla.broker.metrics.Gauge;

@@ -1,11 +1,11 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.env.Environment;
 import io.flotilla.broker.env.LogThrottle;
 import io.flotilla.broker.metadata.MetadataCache;
-import io.flotilla.broker.tier.backup.ListWriter;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.undo.Loans;
+import io.flotilla.broker.objectstore.backup.ListWriter;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.undo.Loans;
 import io.flotilla.log.remote.ObjectStore;
 import io.flotilla.wire.format.FormatGate;
 

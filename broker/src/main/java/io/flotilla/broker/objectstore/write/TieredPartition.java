@@ -1,14 +1,14 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.config.properties.Tiering;
 import io.flotilla.broker.env.Backoff;
 import io.flotilla.broker.env.Futures;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.generation.Slots;
+import io.flotilla.broker.objectstore.undo.Undoable;
+import io.flotilla.broker.objectstore.write.BackupAlert.Kind;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.tier.BackupAlert.Kind;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.generation.Slots;
-import io.flotilla.broker.tier.undo.Undoable;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.wire.record.BatchCursor;
 import java.util.ArrayDeque;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * without holding up the others. Runs on the replica's loop.
  */
 final class TieredPartition {
-    private static final Logger LOG = LoggerFactory.getLogger(TieredPartition.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.TieredPartition");
 
     /** What the partition adds to the broker's gauges. */
     record Gauges(long lagBytes, long lagMs, long storedBytes, long backupLagMs) {

@@ -1,14 +1,14 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import io.flotilla.broker.env.EventLoop;
 import io.flotilla.broker.env.Futures;
 import io.flotilla.broker.env.PeriodicTask;
 import io.flotilla.broker.model.PartitionId;
+import io.flotilla.broker.objectstore.backup.BackupMode;
+import io.flotilla.broker.objectstore.generation.Slots;
+import io.flotilla.broker.objectstore.undo.Undoable;
+import io.flotilla.broker.objectstore.write.TieredPartition.Gauges;
 import io.flotilla.broker.replica.ReplicaView;
-import io.flotilla.broker.tier.TieredPartition.Gauges;
-import io.flotilla.broker.tier.backup.BackupMode;
-import io.flotilla.broker.tier.generation.Slots;
-import io.flotilla.broker.tier.undo.Undoable;
 import io.flotilla.log.remote.Origin;
 import java.util.ArrayList;
 import java.util.Collection;

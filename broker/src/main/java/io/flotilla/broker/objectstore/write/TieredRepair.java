@@ -1,8 +1,8 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.flotilla.broker.tier.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Backups;
 import io.flotilla.log.LogTiering;
 import io.flotilla.log.PlannedUpload;
 import io.flotilla.log.remote.RemoteObject;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * bytes, so no manifest changes.
  */
 final class TieredRepair implements Job, PartitionAudit.Subject {
-    private static final Logger LOG = LoggerFactory.getLogger(TieredRepair.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.flotilla.broker.tier.TieredRepair");
 
     private final Leadership leader;
     private final Uploads uploads;

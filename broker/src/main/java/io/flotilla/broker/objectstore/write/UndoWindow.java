@@ -1,16 +1,16 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.flotilla.broker.config.properties.Tiering;
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.generation.SupersededHistory;
-import io.flotilla.broker.tier.undo.DeletedRange;
-import io.flotilla.broker.tier.undo.DeletedRange.Cause;
-import io.flotilla.broker.tier.undo.UndoList;
-import io.flotilla.broker.tier.undo.Undoable;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
+import io.flotilla.broker.objectstore.undo.DeletedRange;
+import io.flotilla.broker.objectstore.undo.DeletedRange.Cause;
+import io.flotilla.broker.objectstore.undo.UndoList;
+import io.flotilla.broker.objectstore.undo.Undoable;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.Manifest;
 import io.flotilla.log.remote.ObjectName;

@@ -1,7 +1,7 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
 import io.flotilla.log.remote.EpochStart;
 import io.flotilla.log.remote.Generation;
 import io.flotilla.log.remote.ObjectName;

@@ -3,7 +3,7 @@ package io.flotilla.broker.api.data;
 import static io.flotilla.broker.replica.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.remote.TestStore;
+import io.flotilla.broker.objectstore.read.TestStore;
 import io.flotilla.broker.replica.Batches;
 import io.flotilla.broker.replica.TestTiering;
 import io.flotilla.broker.replica.TestTransactions;

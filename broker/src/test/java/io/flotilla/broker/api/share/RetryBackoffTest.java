@@ -9,7 +9,7 @@ import io.flotilla.broker.share.deadletter.DeadLetter;
 import org.junit.jupiter.api.Test;
 
 /** When released records return. Times are virtual. */
-final class BackoffTest extends ShareFixture {
+final class RetryBackoffTest extends ShareFixture {
     private static final String BACKOFF = "share.redelivery.backoff.ms";
     private static final String MAX_BACKOFF = "share.redelivery.backoff.max.ms";
 

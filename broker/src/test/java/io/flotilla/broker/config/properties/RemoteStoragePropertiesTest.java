@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.broker.config.BrokerConfig;
-import io.flotilla.broker.net.ObjectStores;
+import io.flotilla.broker.objectstore.ObjectStores;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.store.S3Provider.Encryption;
 import java.net.URI;

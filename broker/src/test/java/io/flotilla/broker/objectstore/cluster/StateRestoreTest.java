@@ -1,4 +1,4 @@
-package io.flotilla.broker.clusterbackup;
+package io.flotilla.broker.objectstore.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.flotilla.broker.remote;
+package io.flotilla.broker.objectstore.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

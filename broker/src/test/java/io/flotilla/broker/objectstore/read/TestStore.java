@@ -1,4 +1,4 @@
-package io.flotilla.broker.remote;
+package io.flotilla.broker.objectstore.read;
 
 import io.flotilla.broker.config.BrokerConfig;
 import io.flotilla.broker.coordinator.TestLoop;

@@ -1,18 +1,18 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.tier.backup.Backups;
-import io.flotilla.broker.tier.backup.Folders;
-import io.flotilla.broker.tier.backup.OffsetFolders;
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.backup.SavedPartition;
-import io.flotilla.broker.tier.generation.RestorePoint;
-import io.flotilla.broker.tier.generation.RestorePoints;
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.undo.DeletedRange;
-import io.flotilla.broker.tier.undo.DeletedRange.Cause;
-import io.flotilla.broker.tier.undo.UndoList;
+import io.flotilla.broker.objectstore.backup.Backups;
+import io.flotilla.broker.objectstore.backup.Folders;
+import io.flotilla.broker.objectstore.backup.OffsetFolders;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
+import io.flotilla.broker.objectstore.generation.RestorePoint;
+import io.flotilla.broker.objectstore.generation.RestorePoints;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.undo.DeletedRange;
+import io.flotilla.broker.objectstore.undo.DeletedRange.Cause;
+import io.flotilla.broker.objectstore.undo.UndoList;
 import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.remote.EpochStart;

@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

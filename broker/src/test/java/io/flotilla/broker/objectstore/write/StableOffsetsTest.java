@@ -1,8 +1,8 @@
-package io.flotilla.broker.tier;
+package io.flotilla.broker.objectstore.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.broker.tier.backup.SavedPartition;
+import io.flotilla.broker.objectstore.backup.SavedPartition;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 

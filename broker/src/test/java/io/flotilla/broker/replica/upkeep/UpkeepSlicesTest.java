@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-class SlicesTest {
+class UpkeepSlicesTest {
     private final TestLoop loop = new TestLoop();
     private final List<String> events = new ArrayList<>();
 

@@ -1,7 +1,7 @@
 package io.flotilla.registry.rules;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.flotilla.broker.restore.SchemaMerge;
+import io.flotilla.broker.objectstore.restore.SchemaMerge;
 import io.flotilla.registry.state.Edit;
 import io.flotilla.registry.state.Key;
 import io.flotilla.registry.state.RegistryException;

@@ -3,7 +3,7 @@ package io.flotilla.registry.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.broker.restore.SchemaMerge;
+import io.flotilla.broker.objectstore.restore.SchemaMerge;
 import io.flotilla.registry.state.Content;
 import io.flotilla.registry.state.Edit;
 import io.flotilla.registry.state.Json;

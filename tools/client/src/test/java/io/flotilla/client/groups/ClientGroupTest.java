@@ -7,7 +7,7 @@ import io.flotilla.client.groups.Group.Progress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class GroupTest {
+class ClientGroupTest {
     private static final Progress DRAINED = progress(5L, 5L, 0L);
     private static final Progress ONLY_OLD_RECORDS = progress(null, 5L, null);
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The producer's pipeline against a broker that checks sequence numbers as Kafka does, and fails as the test says. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class ProducerTest {
+class ClientProducerTest {
     private enum Fault {
         NONE,
         NOT_LEADER,
@@ -54,7 +54,7 @@ class ProducerTest {
     private KafkaClient client;
     private Producer producer;
 
-    ProducerTest() throws IOException {}
+    ClientProducerTest() throws IOException {}
 
     private final class Log {
         final List<Long> numbers = new ArrayList<>();

@@ -7,7 +7,7 @@ import io.flotilla.wire.frame.ErrorCode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ReadReplicasTest {
+class ClientReadReplicasTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final int LEADER = 1;
     private static final int FOLLOWER = 2;

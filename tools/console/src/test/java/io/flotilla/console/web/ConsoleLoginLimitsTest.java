@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class LoginLimitsTest {
+class ConsoleLoginLimitsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final Sessions sessions = new Sessions(Duration.ofHours(1), nanos::get);
     private final LoginAttempts attempts = new LoginAttempts(nanos::get);

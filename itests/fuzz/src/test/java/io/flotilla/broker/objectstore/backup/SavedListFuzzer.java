@@ -1,7 +1,7 @@
-package io.flotilla.broker.tier.backup;
+package io.flotilla.broker.objectstore.backup;
 
-import io.flotilla.broker.tier.generation.SavedGeneration;
-import io.flotilla.broker.tier.generation.SupersededHistory;
+import io.flotilla.broker.objectstore.generation.SavedGeneration;
+import io.flotilla.broker.objectstore.generation.SupersededHistory;
 import io.flotilla.fuzz.Fuzz;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem;

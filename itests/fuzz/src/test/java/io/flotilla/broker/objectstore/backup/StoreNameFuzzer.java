@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.backup;
+package io.flotilla.broker.objectstore.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

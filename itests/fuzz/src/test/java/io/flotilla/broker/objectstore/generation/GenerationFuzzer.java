@@ -1,4 +1,4 @@
-package io.flotilla.broker.tier.generation;
+package io.flotilla.broker.objectstore.generation;
 
 import io.flotilla.fuzz.Fuzz;
 import io.flotilla.log.remote.Generation;

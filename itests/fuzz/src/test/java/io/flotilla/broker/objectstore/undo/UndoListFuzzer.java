@@ -1,9 +1,9 @@
-package io.flotilla.broker.tier.undo;
+package io.flotilla.broker.objectstore.undo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.broker.tier.backup.Revision;
-import io.flotilla.broker.tier.undo.Loans.Loan;
+import io.flotilla.broker.objectstore.backup.Revision;
+import io.flotilla.broker.objectstore.undo.Loans.Loan;
 import io.flotilla.fuzz.Fuzz;
 import io.flotilla.log.meta.Ids;
 import io.flotilla.log.remote.EpochStart;
