@@ -31,7 +31,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Aborted transactions on disk. {@link TransactionModelTest} adds random histories, and {@link ManyAbortsTest} large ones. */
 class AbortFilesTest extends TransactionalLog {
-    private static final LogConfig LARGE_SEGMENTS = new LogConfig(1 << 30, 1000, 4096, 0, false, 60_000, 100, 300);
+    private static final LogConfig LARGE_SEGMENTS = LogFixture.SMALL.toBuilder()
+            .segmentBytes(1 << 30)
+            .indexIntervalBytes(4096)
+            .build();
 
     /** Two segments and two files. Producer 7's transaction spans the segments, and only "b" is visible. */
     private void writeSpanningAbort() throws IOException {

@@ -6,7 +6,6 @@ import io.flotilla.log.dir.OpenResult;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.inspect.Dump;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.Remains;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
@@ -160,7 +159,7 @@ class AcceptedLossesTest extends RecoveryFixture {
     /** The disk gives an error for it, and not only other bytes. */
     @Test
     void whatComesBeforeABadSectorGoesOn() throws IOException {
-        fixture.config = new LogConfig(1 << 20, 1000, 100, 0, false, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder().segmentBytes(1 << 20).build();
         fixture.open();
         fixture.log.committed(append(100));
         fixture.directory.markCommitted();

@@ -8,7 +8,6 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.WrappedFileHandle;
 import io.flotilla.log.fs.WrappedFileSystem;
 import io.flotilla.log.index.IndexFiles;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
@@ -46,7 +45,12 @@ class ActiveIndexTest {
 
     @BeforeEach
     void open() throws IOException {
-        fixture.config = new LogConfig(1 << 30, Long.MAX_VALUE, 256, 0, false, 60_000, 100, 0);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 30)
+                .segmentMs(Long.MAX_VALUE)
+                .indexIntervalBytes(256)
+                .cacheBytes(0)
+                .build();
         fixture.files = new WrappedFileSystem(fixture.disk) {
             @Override
             public FileHandle open(Path file, Access access) throws IOException {

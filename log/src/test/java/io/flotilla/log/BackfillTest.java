@@ -3,7 +3,6 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.fs.CountingFiles;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.read.ReadQueues;
 import io.flotilla.wire.record.Compression;
@@ -32,7 +31,12 @@ class BackfillTest {
     @BeforeEach
     void fill() throws IOException {
         fixture.files = disk;
-        fixture.config = new LogConfig(1 << 20, 1_000_000, 4096, 0, false, 60_000, 100, 0);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 20)
+                .segmentMs(1_000_000)
+                .indexIntervalBytes(4096)
+                .cacheBytes(0)
+                .build();
         fixture.open();
         append(OLD_RECORDS);
         fixture.nanos += TimeUnit.MINUTES.toNanos(1);

@@ -54,7 +54,12 @@ class BulkReadTest extends CompactedLog {
     }
 
     private static LogConfig config(int segmentBytes, int indexInterval, int cacheBytes) {
-        return new LogConfig(segmentBytes, 1_000_000, indexInterval, 0, false, 60_000, 100, cacheBytes);
+        return LogFixture.SMALL.toBuilder()
+                .segmentBytes(segmentBytes)
+                .segmentMs(1_000_000)
+                .indexIntervalBytes(indexInterval)
+                .cacheBytes(cacheBytes)
+                .build();
     }
 
     @ParameterizedTest

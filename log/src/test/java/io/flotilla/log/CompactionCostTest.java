@@ -8,7 +8,6 @@ import io.flotilla.log.compact.Compactor.Progress;
 import io.flotilla.log.fs.CountingFiles;
 import io.flotilla.log.model.CompactionSettings;
 import io.flotilla.log.model.HashSecret;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.wire.record.EmptyBatch;
 import io.flotilla.wire.record.RecordBatchBuilder;
 import io.netty.buffer.ByteBuf;
@@ -97,7 +96,11 @@ class CompactionCostTest extends CompactedLog {
     }
 
     private void useSegmentsOf(int bytes) throws IOException {
-        fixture.config = new LogConfig(bytes, 1000, 4096, 0, false, 60_000, 100, 0);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(bytes)
+                .indexIntervalBytes(4096)
+                .cacheBytes(0)
+                .build();
         fixture.closeAndReopen();
     }
 

@@ -43,7 +43,12 @@ class CompactionThroughputTest {
     void ofJsonRecords(Compression compression, int valueBytes, boolean randomKeys, @TempDir Path path)
             throws IOException {
         LogDirectory directory = LogDirectory.open(new JdkFileSystem(), path, LogFixture.IDENTITY, tasks.background);
-        LogConfig config = new LogConfig(SEGMENT_BYTES, 1L << 40, 4096, 0, false, 60_000, 100, 0);
+        LogConfig config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(SEGMENT_BYTES)
+                .segmentMs(1L << 40)
+                .indexIntervalBytes(4096)
+                .cacheBytes(0)
+                .build();
         OpenResult.Opened opened =
                 (OpenResult.Opened) directory.logs().open(LogFixture.ID, new byte[] {1}, config, 1000, Losses.REFUSED);
         PartitionLog log = opened.log();

@@ -2,7 +2,6 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
@@ -13,7 +12,10 @@ class DelayedRemovalsTest {
     private final LogFixture fixture = new LogFixture();
 
     private void configure(long delayMs) {
-        fixture.config = new LogConfig(1024, 100_000, 100, delayMs, false, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentMs(100_000)
+                .fileDeleteDelayMs(delayMs)
+                .build();
     }
 
     /** Drops the first segments, of five records each. */

@@ -56,8 +56,12 @@ final class DirectoriesWorkload {
         LogFixture drawn = new LogFixture();
         drawn.drawSettings(random);
         LogConfig any = drawn.config;
-        config = new LogConfig(
-                any.segmentBytes(), any.segmentMs(), any.indexIntervalBytes(), 0, false, 60_000, 100, any.cacheBytes());
+        config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(any.segmentBytes())
+                .segmentMs(any.segmentMs())
+                .indexIntervalBytes(any.indexIntervalBytes())
+                .cacheBytes(any.cacheBytes())
+                .build();
         redoBytes = drawn.redoBytes;
         formatVersion = seed % 2 == 0 ? 4 : 5;
         for (int i = 0; i < LOGS; i++) {

@@ -71,7 +71,7 @@ class DiskFailureTest {
     /** What waits for its turn when the disk fails under another log is dropped, while this log is being written. */
     @Test
     void nothingIsWrittenAfterSomethingThatWasDropped() throws IOException {
-        fixture.config = new LogConfig(100_000, 1000, 100, 0, false, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder().segmentBytes(100_000).build();
         fixture.open();
         fixture.log.append(Batches.records(Compression.NONE, 95_000, 1), 1, 0);
         // In a segment of its own.

@@ -75,7 +75,10 @@ class IdleLogTest {
 
     @Test
     void aStopIsNotCleanWhileADiscardedLogRemains() throws IOException {
-        fixture.log.reconfigure(new LogConfig(1 << 20, 1000, 100, 0, true, 60_000, 100, 300));
+        fixture.log.reconfigure(LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 20)
+                .writeCaching(true)
+                .build());
         fixture.log.append(Batches.records(Compression.NONE, 100, 1), 1, 0);
         fixture.tasks.runAll();
         fixture.await(fixture.log.discard());

@@ -32,7 +32,15 @@ public final class LogFixture {
     public static final LogId ID = new LogId("topic", new UUID(7, 8), 0);
     public static final MetaProperties IDENTITY = new MetaProperties("cluster", 1, new UUID(1, 2));
     /** Small segments and a dense index, so that little data exercises all. */
-    public static final LogConfig SMALL = new LogConfig(1024, 1000, 100, 0, false, 60_000, 100, 300);
+    public static final LogConfig SMALL = LogConfig.DEFAULT.toBuilder()
+            .segmentBytes(1024)
+            .segmentMs(1000)
+            .indexIntervalBytes(100)
+            .fileDeleteDelayMs(0)
+            .producerIdExpirationMs(60_000)
+            .maxProducerIds(100)
+            .cacheBytes(300)
+            .build();
 
     /** As {@link #redoBytes}, leaves the journal's size to the load. */
     static final long BY_LOAD = -1;
@@ -77,15 +85,14 @@ public final class LogFixture {
 
     /** Any settings: from those with which little data fills many segments to those with which all stays in one, or in memory. */
     public void drawSettings(Random random) {
-        config = new LogConfig(
-                1024 << random.nextInt(10),
-                500L << random.nextInt(6),
-                random.nextInt(4) == 0 ? 0 : 16 << random.nextInt(13),
-                random.nextBoolean() ? 0 : random.nextInt(5000),
-                random.nextInt(4) == 0,
-                60_000,
-                100,
-                random.nextInt(4) == 0 ? 0 : 128 << random.nextInt(13));
+        config = SMALL.toBuilder()
+                .segmentBytes(1024 << random.nextInt(10))
+                .segmentMs(500L << random.nextInt(6))
+                .indexIntervalBytes(random.nextInt(4) == 0 ? 0 : 16 << random.nextInt(13))
+                .fileDeleteDelayMs(random.nextBoolean() ? 0 : random.nextInt(5000))
+                .writeCaching(random.nextInt(4) == 0)
+                .cacheBytes(random.nextInt(4) == 0 ? 0 : 128 << random.nextInt(13))
+                .build();
         redoBytes = random.nextInt(4) == 0 ? 0 : 2048L << random.nextInt(10);
         recheckMs = random.nextInt(3) == 0 ? 0 : 1000L << random.nextInt(6);
         rules = random.nextBoolean() ? LogRules.LOG : LogRules.SWITCHING;

@@ -3,7 +3,6 @@ package io.flotilla.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.log.compact.Retention;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.snapshot.Snapshot;
 import io.flotilla.wire.record.Compression;
 import io.flotilla.wire.record.RecordBatch;
@@ -25,7 +24,12 @@ class OldRecordsTest {
         long snapshotBytes;
 
         Replica(int segmentBytes) throws IOException {
-            fixture.config = new LogConfig(segmentBytes, HOUR, 4096, 0, false, 60_000, 100, 0);
+            fixture.config = LogFixture.SMALL.toBuilder()
+                    .segmentBytes(segmentBytes)
+                    .segmentMs(HOUR)
+                    .indexIntervalBytes(4096)
+                    .cacheBytes(0)
+                    .build();
             fixture.rules = this;
             fixture.now = NOW;
             fixture.open();

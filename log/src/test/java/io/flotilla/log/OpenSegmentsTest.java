@@ -127,7 +127,10 @@ class OpenSegmentsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void aFileIsSyncedBeforeItCloses(int seed) throws IOException {
-        fixture.config = new LogConfig(1 << 20, 1000, 100, 0, true, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 20)
+                .writeCaching(true)
+                .build();
         fixture.directory.setMaxOpenSegments(1);
         openLogs(20);
         logs.forEach(this::append);

@@ -6,7 +6,6 @@ import static org.assertj.core.groups.Tuple.tuple;
 
 import io.flotilla.log.fs.CountingFiles;
 import io.flotilla.log.model.Configuration;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.wire.record.Compression;
@@ -381,7 +380,13 @@ class PartitionLogTest {
     @Test
     void producersThatWereForgottenStayForgottenAfterACrash() throws IOException {
         int producers = LogRetention.MOST_FORGOTTEN_PRODUCERS;
-        fixture.config = new LogConfig(1 << 20, 1_000_000, 4096, 0, false, 60_000, 2 * producers, 0);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 20)
+                .segmentMs(1_000_000)
+                .indexIntervalBytes(4096)
+                .maxProducerIds(2 * producers)
+                .cacheBytes(0)
+                .build();
         fixture.open();
         for (int id = 0; id < producers; id++) {
             fixture.log.append(Batches.produced(id, 0, 0, 1, 10), 1, 1000);
@@ -400,7 +405,13 @@ class PartitionLogTest {
     @Test
     void manyProducersExpireInSlices() throws IOException {
         int slice = LogRetention.PRODUCERS_PER_SLICE;
-        fixture.config = new LogConfig(1 << 20, 1_000_000, 4096, 0, false, 60_000, 10 * slice, 0);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 20)
+                .segmentMs(1_000_000)
+                .indexIntervalBytes(4096)
+                .maxProducerIds(10 * slice)
+                .cacheBytes(0)
+                .build();
         fixture.open();
         for (int id = 0; id < 2 * slice + 1; id++) {
             fixture.log.append(Batches.produced(id, 0, 0, 1, 10), 1, 1000);

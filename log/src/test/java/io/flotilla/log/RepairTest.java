@@ -9,7 +9,6 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.model.Damage;
 import io.flotilla.log.model.DamagedSpot;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.model.RepairResult;
@@ -254,7 +253,7 @@ class RepairTest {
 
     private static LogFixture withSegmentsOf(int bytes) throws IOException {
         LogFixture fixture = new LogFixture();
-        fixture.config = new LogConfig(bytes, 1000, 100, 0, false, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder().segmentBytes(bytes).build();
         fixture.open();
         fixture.fill(400, 50);
         return fixture;

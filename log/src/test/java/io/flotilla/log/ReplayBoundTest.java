@@ -50,7 +50,12 @@ class ReplayBoundTest {
     @ParameterizedTest
     @CsvSource({"4, 4096, 100000", "120, 256, 600000"})
     void aCrashRereadsLittleAndASecondOneLess(int count, int indexInterval, long secondBytes) throws IOException {
-        fixture.config = new LogConfig(1 << 30, Long.MAX_VALUE, indexInterval, 0, false, 60_000, 100, 0);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 30)
+                .segmentMs(Long.MAX_VALUE)
+                .indexIntervalBytes(indexInterval)
+                .cacheBytes(0)
+                .build();
         fixture.redoBytes = 0;
         open(count);
         for (int second = 0; second < 85; second++) {
@@ -246,7 +251,13 @@ class ReplayBoundTest {
     }
 
     private static LogConfig config(boolean caches) {
-        return new LogConfig(1 << 30, Long.MAX_VALUE, 256, 0, caches, 60_000, 100, 0);
+        return LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 30)
+                .segmentMs(Long.MAX_VALUE)
+                .indexIntervalBytes(256)
+                .writeCaching(caches)
+                .cacheBytes(0)
+                .build();
     }
 
     /** Opens the directory with this many logs, and counts the bytes that it reads of their segments. */

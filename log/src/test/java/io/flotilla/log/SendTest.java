@@ -7,7 +7,6 @@ import io.flotilla.log.fs.CountingFiles;
 import io.flotilla.log.fs.FileBytes;
 import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.ReadResult;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
@@ -39,7 +38,12 @@ class SendTest {
     @BeforeEach
     void fill() throws IOException {
         fixture.files = disk;
-        fixture.config = new LogConfig(100_000, 1_000_000, 4096, 0, false, 60_000, 100, 0);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(100_000)
+                .segmentMs(1_000_000)
+                .indexIntervalBytes(4096)
+                .cacheBytes(0)
+                .build();
         open();
         for (int i = 0; i < BATCHES; i++) {
             if (i == 10) {
@@ -216,7 +220,12 @@ class SendTest {
 
     @Test
     void checkedBytesThatTheKernelReadAheadAreCheckedAgain() throws IOException {
-        fixture.log.reconfigure(new LogConfig(10_000_000, 1_000_000, 4096, 0, false, 60_000, 100, 0));
+        fixture.log.reconfigure(LogFixture.SMALL.toBuilder()
+                .segmentBytes(10_000_000)
+                .segmentMs(1_000_000)
+                .indexIntervalBytes(4096)
+                .cacheBytes(0)
+                .build());
         for (int i = 0; i < 200; i++) {
             fixture.log.append(Batches.records(Compression.NONE, VALUE_BYTES, i), 1, 0);
         }

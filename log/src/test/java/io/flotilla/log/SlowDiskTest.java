@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.log.fs.NoSpaceException;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
-import io.flotilla.log.model.LogConfig;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +19,11 @@ class SlowDiskTest {
 
     /** Each write takes a second, so the rounds shrink until they write parts of batches. */
     private void appendSlowly(boolean caching, Faults onWrite) throws IOException {
-        fixture.config = new LogConfig(64 << 20, 1000, 4096, 0, caching, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(64 << 20)
+                .indexIntervalBytes(4096)
+                .writeCaching(caching)
+                .build();
         fixture.open();
         fixture.tasks.runAll();
         fixture.disk.setFaults((operation, path) -> {

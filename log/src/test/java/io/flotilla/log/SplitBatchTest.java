@@ -6,7 +6,6 @@ import io.flotilla.log.fs.FileHandle;
 import io.flotilla.log.fs.FileSystem;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Faults;
 import io.flotilla.log.fs.memory.MemoryFileSystem.Operation;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
 import java.io.IOException;
@@ -35,7 +34,10 @@ class SplitBatchTest {
         "the batch is larger than a sync allows, 2, 7000000, 1"
     })
     void recoveryCutsTheBatch(String name, int batches, int firstBytes, int lostSector) throws IOException {
-        fixture.config = new LogConfig(64 << 20, 1000, 4096, 0, false, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(64 << 20)
+                .indexIntervalBytes(4096)
+                .build();
         fixture.open().append(Batches.leaderChange(1, 1), 1, 0);
         fixture.closeAndReopen();
         List<Long> ends = new ArrayList<>();

@@ -3,7 +3,6 @@ package io.flotilla.log;
 import io.flotilla.log.fs.memory.MemoryFileSystem;
 import io.flotilla.log.meta.HardState;
 import io.flotilla.log.meta.LastStop;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.SegmentInfo;
 import io.flotilla.log.segment.SegmentFiles;
 import java.io.IOException;
@@ -55,8 +54,11 @@ final class StoppedReplica extends TransactionalLog {
 
     StoppedReplica(History history, int formatVersion) throws IOException {
         this.history = history;
-        fixture.config =
-                new LogConfig(16 << 10, 1000, 1024, 0, history.content == Content.WRITE_CACHING, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(16 << 10)
+                .indexIntervalBytes(1024)
+                .writeCaching(history.content == Content.WRITE_CACHING)
+                .build();
         fixture.redoBytes = history.journaled ? 20 << 10 : 0;
         boolean isScheduled =
                 history.tail == Tail.AT_SCHEDULED_SNAPSHOT || history.tail == Tail.AFTER_SCHEDULED_SNAPSHOT;

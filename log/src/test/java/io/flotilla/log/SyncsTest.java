@@ -18,7 +18,7 @@ class SyncsTest {
 
     @Test
     void writeCachingReportsBeforeTheSyncAndSyncsLater() throws IOException {
-        fixture.config = new LogConfig(1024, 1000, 100, 0, true, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder().writeCaching(true).build();
         int[] syncs = {0};
         fixture.open();
         fixture.disk.setFaults((operation, path) -> syncs[0] += operation == Operation.SYNC ? 1 : 0);

@@ -2,7 +2,6 @@ package io.flotilla.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.model.RecordPosition;
 import io.flotilla.log.segment.SegmentFiles;
 import io.flotilla.wire.record.Compression;
@@ -93,7 +92,10 @@ class TimeLookupTest {
 
     @Test
     void findsWhatIsInMemoryOnlyOfASegmentWhoseBeginningIsNot() throws IOException {
-        fixture.config = new LogConfig(1 << 20, 1000, 100, 0, false, 60_000, 100, 1000);
+        fixture.config = LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 20)
+                .cacheBytes(1000)
+                .build();
         fixture.open();
         for (int i = 0; i < 40; i++) {
             append(Compression.NONE, 2 * i, 2 * i + 1);
@@ -157,7 +159,8 @@ class TimeLookupTest {
     /** Searches go by headers, and no CRC covers where a batch begins and ends. */
     @Test
     void reportsAPlaceThatIsNotTheBatchsOwnAndWhatCannotBeRead() throws IOException {
-        fixture.config = new LogConfig(1 << 20, 1000, 100, 0, false, 60_000, 100, 0);
+        fixture.config =
+                LogFixture.SMALL.toBuilder().segmentBytes(1 << 20).cacheBytes(0).build();
         fixture.open();
         for (int i = 0; i < 30; i++) {
             append(Compression.NONE, i);

@@ -336,7 +336,7 @@ class TornWriteTest extends RecoveryFixture {
     @CsvSource({"0, 0", "512, 512", "512, 4096"})
     @Tag("ci")
     void whatWasSyncedBeforeALargeBatchIsNeverTorn(long first, long second) throws IOException {
-        fixture.config = new LogConfig(10 << 20, 1000, 100, 0, false, 60_000, 100, 300);
+        fixture.config = LogFixture.SMALL.toBuilder().segmentBytes(10 << 20).build();
         fixture.open();
         for (int valueBytes : new int[] {2000, 5_000_000}) {
             fixture.log.append(Batches.records(Compression.NONE, valueBytes, 1), 1, 0);

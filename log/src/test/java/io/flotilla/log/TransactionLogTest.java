@@ -6,7 +6,6 @@ import io.flotilla.log.fs.SmallFiles;
 import io.flotilla.log.index.AbortedTransaction;
 import io.flotilla.log.inspect.Dump;
 import io.flotilla.log.inspect.Fact;
-import io.flotilla.log.model.LogConfig;
 import io.flotilla.log.producer.OpenTransaction;
 import io.flotilla.log.producer.ProducerState.Check;
 import io.flotilla.log.segment.SegmentFiles;
@@ -146,7 +145,7 @@ class TransactionLogTest extends TransactionalLog {
 
     @Test
     void transactionalBatchesAndMarkersAreSyncedDespiteWriteCaching() throws IOException {
-        fixture.log.reconfigure(new LogConfig(1024, 1000, 100, 0, true, 60_000, 100, 300));
+        fixture.log.reconfigure(LogFixture.SMALL.toBuilder().writeCaching(true).build());
         append("plain", "0");
         commitAll();
         assertThat(fixture.log.durableIndex()).isOne();

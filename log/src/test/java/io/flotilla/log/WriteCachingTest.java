@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 
 /** What a log that acknowledges before it syncs remembers of that. */
 class WriteCachingTest {
-    private static final LogConfig SYNCED = new LogConfig(1024, 1000, 100, 0, false, 60_000, 100, 300);
-    private static final LogConfig CACHED = new LogConfig(1024, 1000, 100, 0, true, 60_000, 100, 300);
+    private static final LogConfig SYNCED = LogFixture.SMALL.toBuilder().build();
+    private static final LogConfig CACHED =
+            LogFixture.SMALL.toBuilder().writeCaching(true).build();
 
     private final LogFixture fixture = new LogFixture();
 
@@ -182,7 +183,10 @@ class WriteCachingTest {
     /** Recovery relies on it to tell what an interrupted write leaves from damage. */
     @Test
     void noMoreIsWrittenBetweenTwoSyncsThanRecoveryExpects() {
-        fixture.log.reconfigure(new LogConfig(1 << 30, 1000, 100, 0, true, 60_000, 100, 300));
+        fixture.log.reconfigure(LogFixture.SMALL.toBuilder()
+                .segmentBytes(1 << 30)
+                .writeCaching(true)
+                .build());
         fixture.log.append(Batches.records(Compression.NONE, 60, 1), 3, 0);
         fixture.tasks.runAll();
         int[] syncs = {0};

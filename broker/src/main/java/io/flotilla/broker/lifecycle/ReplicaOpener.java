@@ -235,15 +235,16 @@ public final class ReplicaOpener {
         long earlier = jitter == 0 ? 0 : Integer.toUnsignedLong(id.hashCode() * GOLDEN_RATIO) % (jitter + 1);
         boolean isMetadata = id.equals(PartitionId.METADATA);
         int maxBytes = TopicNames.isInternal(logId.topic()) ? COORDINATOR_SEGMENT_BYTES : Integer.MAX_VALUE;
-        return new LogConfig(
-                Math.min(config.segmentBytes(), isMetadata ? METADATA_SEGMENT_BYTES : maxBytes),
-                segmentMs - earlier,
-                config.indexIntervalBytes(),
-                isMetadata ? 0 : config.fileDeleteDelayMs(),
-                config.writeCaching(),
-                config.producerIdExpirationMs(),
-                MAX_PRODUCER_IDS,
-                LogConfig.DEFAULT.cacheBytes());
+        return LogConfig.DEFAULT.toBuilder()
+                .segmentBytes(Math.min(config.segmentBytes(), isMetadata ? METADATA_SEGMENT_BYTES : maxBytes))
+                .segmentMs(segmentMs - earlier)
+                .indexIntervalBytes(config.indexIntervalBytes())
+                .fileDeleteDelayMs(isMetadata ? 0 : config.fileDeleteDelayMs())
+                .writeCaching(config.writeCaching())
+                .producerIdExpirationMs(config.producerIdExpirationMs())
+                .maxProducerIds(MAX_PRODUCER_IDS)
+                .cacheBytes(LogConfig.DEFAULT.cacheBytes())
+                .build();
     }
 
     private OpenResult openLog(

@@ -33,7 +33,15 @@ class LogDirectoriesTest {
     private static final Path B = Path.of("/b");
     private static final UUID TOPIC = new UUID(1, 1);
     private static final long HOUR = 3_600_000_000_000L;
-    private static final LogConfig CONFIG = new LogConfig(1024, 1000, 100, 0, false, 60_000, 100, 300);
+    private static final LogConfig CONFIG = LogConfig.DEFAULT.toBuilder()
+            .segmentBytes(1024)
+            .segmentMs(1000)
+            .indexIntervalBytes(100)
+            .fileDeleteDelayMs(0)
+            .producerIdExpirationMs(60_000)
+            .maxProducerIds(100)
+            .cacheBytes(300)
+            .build();
 
     private final MemoryFileSystem disk = new MemoryFileSystem();
     private final TestLoop loop = new TestLoop();

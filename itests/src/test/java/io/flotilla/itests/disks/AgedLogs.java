@@ -41,8 +41,14 @@ final class AgedLogs {
     private static final int FULL_EVERY = 1_000;
 
     /** Every batch gets an index entry. */
-    private static final LogConfig CONFIG =
-            new LogConfig(1 << 30, Long.MAX_VALUE, 0, 0, false, Long.MAX_VALUE, PRODUCERS, 0);
+    private static final LogConfig CONFIG = LogConfig.DEFAULT.toBuilder()
+            .segmentMs(Long.MAX_VALUE)
+            .indexIntervalBytes(0)
+            .fileDeleteDelayMs(0)
+            .producerIdExpirationMs(Long.MAX_VALUE)
+            .maxProducerIds(PRODUCERS)
+            .cacheBytes(0)
+            .build();
 
     private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
 

@@ -36,4 +36,83 @@ public record LogConfig(
             throw new IllegalArgumentException("Log limit out of range");
         }
     }
+
+    public Builder toBuilder() {
+        return new Builder(this);
+    }
+
+    /** Changes some settings of a config. For one thread. */
+    public static final class Builder {
+        private int segmentBytes;
+        private long segmentMs;
+        private int indexIntervalBytes;
+        private long fileDeleteDelayMs;
+        private boolean writeCaching;
+        private long producerIdExpirationMs;
+        private int maxProducerIds;
+        private int cacheBytes;
+
+        private Builder(LogConfig from) {
+            segmentBytes = from.segmentBytes;
+            segmentMs = from.segmentMs;
+            indexIntervalBytes = from.indexIntervalBytes;
+            fileDeleteDelayMs = from.fileDeleteDelayMs;
+            writeCaching = from.writeCaching;
+            producerIdExpirationMs = from.producerIdExpirationMs;
+            maxProducerIds = from.maxProducerIds;
+            cacheBytes = from.cacheBytes;
+        }
+
+        public Builder segmentBytes(int value) {
+            segmentBytes = value;
+            return this;
+        }
+
+        public Builder segmentMs(long value) {
+            segmentMs = value;
+            return this;
+        }
+
+        public Builder indexIntervalBytes(int value) {
+            indexIntervalBytes = value;
+            return this;
+        }
+
+        public Builder fileDeleteDelayMs(long value) {
+            fileDeleteDelayMs = value;
+            return this;
+        }
+
+        public Builder writeCaching(boolean value) {
+            writeCaching = value;
+            return this;
+        }
+
+        public Builder producerIdExpirationMs(long value) {
+            producerIdExpirationMs = value;
+            return this;
+        }
+
+        public Builder maxProducerIds(int value) {
+            maxProducerIds = value;
+            return this;
+        }
+
+        public Builder cacheBytes(int value) {
+            cacheBytes = value;
+            return this;
+        }
+
+        public LogConfig build() {
+            return new LogConfig(
+                    segmentBytes,
+                    segmentMs,
+                    indexIntervalBytes,
+                    fileDeleteDelayMs,
+                    writeCaching,
+                    producerIdExpirationMs,
+                    maxProducerIds,
+                    cacheBytes);
+        }
+    }
 }

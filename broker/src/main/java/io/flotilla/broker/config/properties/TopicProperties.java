@@ -10,7 +10,6 @@ import static io.flotilla.broker.config.read.Property.someOf;
 import io.flotilla.broker.config.iceberg.IcebergTopic;
 import io.flotilla.broker.config.properties.TopicProperty.Synonym;
 import io.flotilla.broker.config.read.Property;
-import io.flotilla.broker.config.read.Section;
 import io.flotilla.broker.config.read.ValueType;
 import io.flotilla.wire.format.FormatGate;
 import java.util.Collections;
@@ -39,6 +38,7 @@ public final class TopicProperties {
     // Cleanup and retention
 
     public static final TopicProperty<List<String>> CLEANUP_POLICY = effective(
+            MirrorPolicy.ALWAYS,
             someOf("cleanup.policy", "delete", "compact")
                     .byDefault("delete")
                     .doc(
@@ -48,6 +48,7 @@ public final class TopicProperties {
             as(LogProperties.LOG_CLEANUP_POLICY));
 
     public static final TopicProperty<Long> RETENTION_MS = effective(
+            MirrorPolicy.ALWAYS,
             longInteger("retention.ms")
                     .range(-1, LONG_MAX)
                     .byDefault("604800000")
@@ -59,6 +60,7 @@ public final class TopicProperties {
             new Synonym(LogProperties.LOG_RETENTION_HOURS, HOUR_MS));
 
     public static final TopicProperty<Long> RETENTION_BYTES = effective(
+            MirrorPolicy.ALWAYS,
             longInteger("retention.bytes")
                     .range(-1, LONG_MAX)
                     .acceptingFrom(Long.MIN_VALUE)
@@ -68,6 +70,7 @@ public final class TopicProperties {
             as(LogProperties.LOG_RETENTION_BYTES));
 
     public static final TopicProperty<Boolean> DELETION_PROTECTION = effective(
+            MirrorPolicy.PROTECTION,
             bool("deletion.protection")
                     .byDefault("false")
                     .since(FormatGate.DELETION_PROTECTION)
@@ -78,6 +81,7 @@ public final class TopicProperties {
     // Compaction
 
     public static final TopicProperty<Long> DELETE_RETENTION_MS = effective(
+            MirrorPolicy.ALWAYS,
             longInteger("delete.retention.ms")
                     .range(0, LONG_MAX)
                     .byDefault("86400000")
@@ -88,6 +92,7 @@ public final class TopicProperties {
             as(CleanerProperties.DELETE_RETENTION_MS));
 
     public static final TopicProperty<Double> MIN_CLEANABLE_DIRTY_RATIO = effective(
+            MirrorPolicy.IF_SET,
             decimal("min.cleanable.dirty.ratio")
                     .range(0, 1)
                     .byDefault("0.5")
@@ -95,6 +100,7 @@ public final class TopicProperties {
             as(CleanerProperties.MIN_CLEANABLE_RATIO));
 
     public static final TopicProperty<Long> MIN_COMPACTION_LAG_MS = effective(
+            MirrorPolicy.ALWAYS,
             longInteger("min.compaction.lag.ms")
                     .range(0, LONG_MAX)
                     .byDefault("0")
@@ -102,6 +108,7 @@ public final class TopicProperties {
             as(CleanerProperties.MIN_COMPACTION_LAG_MS));
 
     public static final TopicProperty<Long> MAX_COMPACTION_LAG_MS = effective(
+            MirrorPolicy.ALWAYS,
             longInteger("max.compaction.lag.ms")
                     .range(1, LONG_MAX)
                     .byDefault(LONG_MAX_TEXT)
@@ -111,6 +118,7 @@ public final class TopicProperties {
             as(CleanerProperties.MAX_COMPACTION_LAG_MS));
 
     public static final TopicProperty<Long> FILE_DELETE_DELAY_MS = effective(
+            MirrorPolicy.LAYOUT,
             longInteger("file.delete.delay.ms")
                     .range(0, LONG_MAX)
                     .byDefault("60000")
@@ -121,6 +129,7 @@ public final class TopicProperties {
     // Segments
 
     public static final TopicProperty<Integer> SEGMENT_BYTES = effective(
+            MirrorPolicy.LAYOUT,
             integer("segment.bytes")
                     .range(16_384, INT_MAX)
                     .byDefault("1073741824")
@@ -128,6 +137,7 @@ public final class TopicProperties {
             as(LogProperties.LOG_SEGMENT_BYTES));
 
     public static final TopicProperty<Long> SEGMENT_MS = effective(
+            MirrorPolicy.LAYOUT,
             longInteger("segment.ms")
                     .range(1, LONG_MAX)
                     .byDefault("604800000")
@@ -137,6 +147,7 @@ public final class TopicProperties {
             new Synonym(LogProperties.LOG_ROLL_HOURS, HOUR_MS));
 
     public static final TopicProperty<Integer> INDEX_INTERVAL_BYTES = effective(
+            MirrorPolicy.LAYOUT,
             integer("index.interval.bytes")
                     .range(256, INT_MAX)
                     .acceptingFrom(0)
@@ -150,6 +161,7 @@ public final class TopicProperties {
             .doc("Accepted, without effect: indexes are as large as their segment needs."));
 
     public static final TopicProperty<Long> SEGMENT_JITTER_MS = effective(
+            MirrorPolicy.LAYOUT,
             longInteger("segment.jitter.ms")
                     .range(0, LONG_MAX)
                     .byDefault("0")
@@ -166,16 +178,18 @@ public final class TopicProperties {
     // Records
 
     public static final TopicProperty<Integer> MAX_MESSAGE_BYTES = effective(
+            MirrorPolicy.ALWAYS,
             integer("max.message.bytes")
                     .range(0, INT_MAX)
                     .byDefault("1048588")
                     .doc("Largest record batch accepted, as it comes (compressed), in bytes."),
             as(BrokerProperties.MESSAGE_MAX_BYTES));
 
-    public static final TopicProperty<Integer> MAX_DECOMPRESSED_BYTES =
-            effective(BrokerProperties.MAX_DECOMPRESSED_BYTES, as(BrokerProperties.MAX_DECOMPRESSED_BYTES));
+    public static final TopicProperty<Integer> MAX_DECOMPRESSED_BYTES = effective(
+            MirrorPolicy.IF_SET, BrokerProperties.MAX_DECOMPRESSED_BYTES, as(BrokerProperties.MAX_DECOMPRESSED_BYTES));
 
     public static final TopicProperty<String> COMPRESSION_TYPE = effective(
+            MirrorPolicy.IF_SET,
             oneOf("compression.type", "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")
                     .byDefault("producer")
                     .doc(
@@ -184,19 +198,21 @@ public final class TopicProperties {
             as(LogProperties.COMPRESSION_TYPE));
 
     public static final TopicProperty<Integer> GZIP_LEVEL =
-            effective(LogProperties.GZIP_LEVEL, as(LogProperties.GZIP_LEVEL));
+            effective(MirrorPolicy.IF_SET, LogProperties.GZIP_LEVEL, as(LogProperties.GZIP_LEVEL));
     public static final TopicProperty<Integer> LZ4_LEVEL =
-            effective(LogProperties.LZ4_LEVEL, as(LogProperties.LZ4_LEVEL));
+            effective(MirrorPolicy.IF_SET, LogProperties.LZ4_LEVEL, as(LogProperties.LZ4_LEVEL));
     public static final TopicProperty<Integer> ZSTD_LEVEL =
-            effective(LogProperties.ZSTD_LEVEL, as(LogProperties.ZSTD_LEVEL));
+            effective(MirrorPolicy.IF_SET, LogProperties.ZSTD_LEVEL, as(LogProperties.ZSTD_LEVEL));
 
     public static final TopicProperty<String> MESSAGE_TIMESTAMP_TYPE = effective(
+            MirrorPolicy.ALWAYS,
             oneOf("message.timestamp.type", "CreateTime", "LogAppendTime")
                     .byDefault("CreateTime")
                     .doc("What a record's time is: when the producer made it, or when the leader appended it."),
             as(LogProperties.LOG_MESSAGE_TIMESTAMP_TYPE));
 
     public static final TopicProperty<Long> TIMESTAMP_BEFORE_MAX_MS = effective(
+            MirrorPolicy.IF_SET,
             longInteger("message.timestamp.before.max.ms")
                     .range(0, LONG_MAX)
                     .byDefault(LONG_MAX_TEXT)
@@ -204,6 +220,7 @@ public final class TopicProperties {
             as(LogProperties.LOG_TIMESTAMP_BEFORE_MAX_MS));
 
     public static final TopicProperty<Long> TIMESTAMP_AFTER_MAX_MS = effective(
+            MirrorPolicy.IF_SET,
             longInteger("message.timestamp.after.max.ms")
                     .range(0, LONG_MAX)
                     .byDefault("3600000")
@@ -213,6 +230,7 @@ public final class TopicProperties {
     // Schema validation
 
     public static final TopicProperty<Boolean> KEY_SCHEMA_VALIDATION = effective(
+            MirrorPolicy.OWN_VALIDATION,
             bool("confluent.key.schema.validation")
                     .byDefault("false")
                     .since(FormatGate.SCHEMA_VALIDATION)
@@ -220,20 +238,24 @@ public final class TopicProperties {
                     .doc(
                             "Refuse records whose key names no schema of the topic's subject; see [validation](../develop/schemas.md#validation)."));
 
-    public static final TopicProperty<Boolean> VALUE_SCHEMA_VALIDATION =
-            effective(bool("confluent.value.schema.validation")
+    public static final TopicProperty<Boolean> VALUE_SCHEMA_VALIDATION = effective(
+            MirrorPolicy.OWN_VALIDATION,
+            bool("confluent.value.schema.validation")
                     .byDefault("false")
                     .since(FormatGate.SCHEMA_VALIDATION)
                     .guardsData()
                     .doc("Refuse records whose value names no schema of the topic's subject."));
 
-    public static final TopicProperty<SubjectStrategy> KEY_SUBJECT_STRATEGY = effective(SubjectStrategy.property(
-                    "confluent.key.subject.name.strategy")
-            .since(FormatGate.SCHEMA_VALIDATION)
-            .guardsData()
-            .doc("The subject for validating keys: TOPIC-key, the record type's full name, or TOPIC- and that name."));
+    public static final TopicProperty<SubjectStrategy> KEY_SUBJECT_STRATEGY = effective(
+            MirrorPolicy.OWN_VALIDATION,
+            SubjectStrategy.property("confluent.key.subject.name.strategy")
+                    .since(FormatGate.SCHEMA_VALIDATION)
+                    .guardsData()
+                    .doc(
+                            "The subject for validating keys: TOPIC-key, the record type's full name, or TOPIC- and that name."));
 
     public static final TopicProperty<SubjectStrategy> VALUE_SUBJECT_STRATEGY = effective(
+            MirrorPolicy.OWN_VALIDATION,
             SubjectStrategy.property("confluent.value.subject.name.strategy")
                     .since(FormatGate.SCHEMA_VALIDATION)
                     .guardsData()
@@ -241,6 +263,7 @@ public final class TopicProperties {
                             "The subject for validating values: TOPIC-value, the record type's full name, or TOPIC- and that name."));
 
     public static final TopicProperty<String> SCHEMA_VALIDATION_MODE = effective(
+            MirrorPolicy.OWN_VALIDATION,
             oneOf("schema.validation.mode", "id", "payload")
                     .byDefault("id")
                     .since(FormatGate.SCHEMA_VALIDATION)
@@ -250,22 +273,27 @@ public final class TopicProperties {
 
     // Reads
 
-    public static final TopicProperty<String> FOLLOWER_READ = effective(oneOf(
-                    "follower.read", "committed", "linearizable")
-            .byDefault("committed")
-            .doc("What a fetch sees. committed: what the replica that is asked knows to be committed; a follower's"
-                    + " knowledge may be a moment old, and so may that of a leader that was just deposed."
-                    + " linearizable: everything that was acknowledged before the fetch arrived, from whatever"
-                    + " replica; each fetch costs the leader a round of messages with a majority, which fetches"
-                    + " at the same time share, and fails where no leader can be reached."));
+    public static final TopicProperty<String> FOLLOWER_READ = effective(
+            MirrorPolicy.OWN_DURABILITY,
+            oneOf("follower.read", "committed", "linearizable")
+                    .byDefault("committed")
+                    .doc(
+                            "What a fetch sees. committed: what the replica that is asked knows to be committed; a follower's"
+                                    + " knowledge may be a moment old, and so may that of a leader that was just deposed."
+                                    + " linearizable: everything that was acknowledged before the fetch arrived, from whatever"
+                                    + " replica; each fetch costs the leader a round of messages with a majority, which fetches"
+                                    + " at the same time share, and fails where no leader can be reached."));
 
-    public static final TopicProperty<Boolean> DEAD_LETTERS = effective(bool("errors.deadletterqueue.group.enable")
-            .byDefault("false")
-            .doc("Allow share groups to use this topic as their dead-letter topic."));
+    public static final TopicProperty<Boolean> DEAD_LETTERS = effective(
+            MirrorPolicy.IF_SET,
+            bool("errors.deadletterqueue.group.enable")
+                    .byDefault("false")
+                    .doc("Allow share groups to use this topic as their dead-letter topic."));
 
     // Durability
 
     public static final TopicProperty<Boolean> WRITE_CACHING = effective(
+            MirrorPolicy.OWN_DURABILITY,
             bool("write.caching")
                     .byDefault("false")
                     .doc(
@@ -274,6 +302,7 @@ public final class TopicProperties {
             as(LogProperties.WRITE_CACHING));
 
     public static final TopicProperty<Integer> MIN_INSYNC_REPLICAS = effective(
+            MirrorPolicy.OWN_DURABILITY,
             integer("min.insync.replicas")
                     .range(1, INT_MAX)
                     .byDefault("1")
@@ -283,6 +312,7 @@ public final class TopicProperties {
             as(BrokerProperties.MIN_INSYNC_REPLICAS));
 
     public static final TopicProperty<Long> FLUSH_MESSAGES = effective(
+            MirrorPolicy.OWN_DURABILITY,
             longInteger("flush.messages")
                     .range(1, LONG_MAX)
                     .byDefault(LONG_MAX_TEXT)
@@ -292,6 +322,7 @@ public final class TopicProperties {
             as(LogProperties.FLUSH_MESSAGES));
 
     public static final TopicProperty<Long> FLUSH_MS = effective(
+            MirrorPolicy.OWN_DURABILITY,
             longInteger("flush.ms")
                     .range(0, LONG_MAX)
                     .byDefault(LONG_MAX_TEXT)
@@ -309,6 +340,7 @@ public final class TopicProperties {
     // Reassignment
 
     public static final TopicProperty<LeaderPreference> LEADERS_PREFERENCE = effective(
+            MirrorPolicy.OWN_RACKS,
             LeaderPreference.property("leaders.preference")
                     .since(FormatGate.SETTINGS_OF_FORMAT_4)
                     .doc(
@@ -328,14 +360,17 @@ public final class TopicProperties {
 
     // Tiered storage
 
-    public static final TopicProperty<Boolean> REMOTE_STORAGE = effective(bool("remote.storage.enable")
-            .byDefault("false")
-            .guardsData()
-            .doc(
-                    "Leaders upload the topic's records to the object store, and replicas keep only what local retention asks"
-                            + " for. Needs `remote.log.storage.system.enable`, and a topic that is not compacted."));
+    public static final TopicProperty<Boolean> REMOTE_STORAGE = effective(
+            MirrorPolicy.OWN_TIERING,
+            bool("remote.storage.enable")
+                    .byDefault("false")
+                    .guardsData()
+                    .doc(
+                            "Leaders upload the topic's records to the object store, and replicas keep only what local retention asks"
+                                    + " for. Needs `remote.log.storage.system.enable`, and a topic that is not compacted."));
 
     public static final TopicProperty<Boolean> BACKUP = effective(
+            MirrorPolicy.OWN_TIERING,
             bool("backup.enable")
                     .byDefault("false")
                     .since(FormatGate.SETTINGS_OF_FORMAT_5)
@@ -346,18 +381,22 @@ public final class TopicProperties {
             as(UploadProperties.BACKUP));
 
     public static final TopicProperty<Boolean> REMOTE_COPY_DISABLE = effective(
+            MirrorPolicy.OWN_TIERING,
             bool("remote.log.copy.disable")
                     .byDefault("false")
                     .doc(
                             "Stops uploads and local retention. What is in the object store stays readable until retention deletes it."));
 
-    public static final TopicProperty<Boolean> REMOTE_DELETE_ON_DISABLE = effective(bool("remote.log.delete.on.disable")
-            .byDefault("false")
-            .doc(
-                    "Allows switching `remote.storage.enable` off, which deletes the topic's objects and the records that only"
-                            + " they hold."));
+    public static final TopicProperty<Boolean> REMOTE_DELETE_ON_DISABLE = effective(
+            MirrorPolicy.OWN_TIERING,
+            bool("remote.log.delete.on.disable")
+                    .byDefault("false")
+                    .doc(
+                            "Allows switching `remote.storage.enable` off, which deletes the topic's objects and the records that only"
+                                    + " they hold."));
 
     public static final TopicProperty<Long> LOCAL_RETENTION_MS = effective(
+            MirrorPolicy.OWN_TIERING,
             longInteger("local.retention.ms")
                     .range(Tiering.AS_RETENTION, LONG_MAX)
                     .byDefault("-2")
@@ -367,6 +406,7 @@ public final class TopicProperties {
             as(UploadProperties.LOCAL_RETENTION_MS));
 
     public static final TopicProperty<Long> LOCAL_RETENTION_BYTES = effective(
+            MirrorPolicy.OWN_TIERING,
             longInteger("local.retention.bytes")
                     .range(Tiering.AS_RETENTION, LONG_MAX)
                     .byDefault("-2")
@@ -376,6 +416,7 @@ public final class TopicProperties {
             as(UploadProperties.LOCAL_RETENTION_BYTES));
 
     public static final TopicProperty<Long> COPY_LAG_MS = effective(
+            MirrorPolicy.OWN_TIERING,
             longInteger("remote.copy.lag.ms")
                     .range(Tiering.AS_LOCAL_RETENTION, LONG_MAX)
                     .byDefault("0")
@@ -386,6 +427,7 @@ public final class TopicProperties {
             as(UploadProperties.COPY_LAG_MS));
 
     public static final TopicProperty<Long> COPY_LAG_BYTES = effective(
+            MirrorPolicy.OWN_TIERING,
             longInteger("remote.copy.lag.bytes")
                     .range(Tiering.AS_LOCAL_RETENTION, LONG_MAX)
                     .byDefault("-1")
@@ -396,7 +438,8 @@ public final class TopicProperties {
             as(UploadProperties.COPY_LAG_BYTES));
 
     static {
-        Section.join(RetentionHold.SECTION, IcebergTopic.SECTION).forEach(TopicProperties::effective);
+        RetentionHold.SECTION.properties().forEach(property -> effective(MirrorPolicy.IF_SET, property));
+        IcebergTopic.SECTION.properties().forEach(property -> effective(MirrorPolicy.OWN_TABLES, property));
     }
 
     private TopicProperties() {}
@@ -418,12 +461,12 @@ public final class TopicProperties {
                 UnlistedTopicProperties.OF_KAFKA_3.stream().filter(property -> topic.containsKey(property.name())));
     }
 
-    private static <T> TopicProperty<T> effective(Property<T> property, Synonym... synonyms) {
-        return add(new TopicProperty<>(property, List.of(synonyms), true));
+    private static <T> TopicProperty<T> effective(MirrorPolicy mirror, Property<T> property, Synonym... synonyms) {
+        return add(new TopicProperty<>(property, List.of(synonyms), mirror));
     }
 
     private static <T> TopicProperty<T> accepted(Property<T> property, Synonym... synonyms) {
-        return add(new TopicProperty<>(property, List.of(synonyms), false));
+        return add(new TopicProperty<>(property, List.of(synonyms), MirrorPolicy.NO_EFFECT));
     }
 
     private static <T> TopicProperty<T> add(TopicProperty<T> property) {

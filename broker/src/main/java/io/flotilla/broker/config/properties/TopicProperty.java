@@ -13,10 +13,10 @@ import java.util.Map;
  *
  * @param property its name, type, default and meaning
  * @param synonyms broker properties in the order in which they count
- * @param inEffect false when it is accepted so that existing tools work, but changes nothing yet
+ * @param mirror what a mirror link does with it
  * @param <T> the value as the program reads it
  */
-public record TopicProperty<T>(Property<T> property, List<Synonym> synonyms, boolean inEffect) {
+public record TopicProperty<T>(Property<T> property, List<Synonym> synonyms, MirrorPolicy mirror) {
 
     /**
      * A broker property that stands for a topic's.
@@ -32,6 +32,11 @@ public record TopicProperty<T>(Property<T> property, List<Synonym> synonyms, boo
             long number = Long.parseLong(value.trim());
             return Long.toString(number < 0 ? number : Math.multiplyExact(number, unit));
         }
+    }
+
+    /** False if the property is accepted only so that existing tools work. */
+    public boolean inEffect() {
+        return mirror != MirrorPolicy.NO_EFFECT;
     }
 
     public String name() {

@@ -40,6 +40,6 @@ public final class UnlistedTopicProperties {
     private UnlistedTopicProperties() {}
 
     private static <T> TopicProperty<T> unlisted(Property<T> property) {
-        return new TopicProperty<>(property, List.of(), false);
+        return new TopicProperty<>(property, List.of(), MirrorPolicy.NO_EFFECT);
     }
 }

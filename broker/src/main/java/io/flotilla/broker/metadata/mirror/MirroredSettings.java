@@ -1,10 +1,6 @@
 package io.flotilla.broker.metadata.mirror;
 
-import io.flotilla.broker.config.DeletionProtection;
-import io.flotilla.broker.config.SchemaValidation;
-import io.flotilla.broker.config.StickySettings;
-import io.flotilla.broker.config.iceberg.IcebergTopic;
-import io.flotilla.broker.config.properties.RetentionHold;
+import io.flotilla.broker.config.properties.MirrorPolicy;
 import io.flotilla.broker.config.properties.TopicProperties;
 import io.flotilla.broker.config.properties.TopicProperty;
 import io.flotilla.broker.config.read.ConfigSource;
@@ -13,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -29,36 +24,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record MirroredSettings(
         SortedMap<String, String> copied, List<String> defaults, List<Skipped> ignored, List<Skipped> refused) {
-    /** Copied even where they are the source's defaults: they decide which records exist, and which a producer may write. */
-    private static final Set<String> EFFECTIVE = Set.of(
-            "cleanup.policy",
-            "retention.ms",
-            "retention.bytes",
-            "delete.retention.ms",
-            "min.compaction.lag.ms",
-            "max.compaction.lag.ms",
-            "max.message.bytes",
-            "message.timestamp.type");
-
-    private static final Set<String> TIERING = Set.of(
-            "backup.enable",
-            "remote.storage.enable",
-            "remote.log.copy.disable",
-            "remote.log.delete.on.disable",
-            "remote.copy.lag.ms",
-            "remote.copy.lag.bytes",
-            "local.retention.ms",
-            "local.retention.bytes");
-
-    private static final Set<String> DURABILITY =
-            Set.of("min.insync.replicas", "write.caching", "flush.messages", "flush.ms", "follower.read");
-
-    private static final List<String> VALIDATION =
-            SchemaValidation.PROPERTIES.stream().map(TopicProperty::name).toList();
-
-    /** Copied if the source's topic sets them, and otherwise left to the operator, who may need small segments for tiering. */
-    private static final Set<String> LAYOUT =
-            Set.of("segment.bytes", "segment.ms", "segment.jitter.ms", "index.interval.bytes", "file.delete.delay.ms");
+    private static final String SET_IT = "set it on the mirror if you want it";
 
     /** A setting that is not copied. The reason and the advice are clauses without a full stop. */
     public record Skipped(String name, String value, String reason, String advice) {}
@@ -69,12 +35,7 @@ public record MirroredSettings(
                 new MirroredSettings(new TreeMap<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (DescribeConfigsResponse.Config entry : entries) {
             boolean setOnTopic = entry.configSource() == ConfigSource.DYNAMIC_TOPIC_CONFIG.code();
-            if (entry.value() != null
-                    && (setOnTopic
-                            || EFFECTIVE.contains(entry.name())
-                            || (RetentionHold.NAMES.contains(entry.name())
-                                    && StickySettings.sticks(entry.name(), entry.value()))
-                            || DeletionProtection.isOn(Map.of(entry.name(), entry.value())))) {
+            if (entry.value() != null && (setOnTopic || copiesDefault(entry.name(), entry.value()))) {
                 if (!setOnTopic) {
                     settings.defaults.add(entry.name());
                 }
@@ -88,6 +49,15 @@ public record MirroredSettings(
                 List.copyOf(settings.refused));
     }
 
+    /** A value that guards data counts too, although the source describes it as a default. */
+    private static boolean copiesDefault(String name, String value) {
+        TopicProperty<?> property = TopicProperties.find(name);
+        return property != null
+                && (property.mirror() == MirrorPolicy.ALWAYS
+                        || (property.mirror().whyNotCopied() == null
+                                && property.property().guardsData(value)));
+    }
+
     /** Returns what to set on a mirror that has these settings now: the copied values, and those that the operator owns. */
     public SortedMap<String, String> appliedTo(Map<String, String> current) {
         SortedMap<String, String> wanted = new TreeMap<>(current);
@@ -95,18 +65,19 @@ public record MirroredSettings(
                 .removeIf(name -> isFollowed(name)
                         && refused.stream().noneMatch(setting -> setting.name().equals(name)));
         wanted.putAll(copied);
-        // The link adds protection where the operator has not decided, and never lifts it.
-        String protection = current.get(DeletionProtection.NAME);
-        if (protection != null) {
-            wanted.put(DeletionProtection.NAME, protection);
-        }
+        current.forEach((name, value) -> {
+            if (policy(name) == MirrorPolicy.PROTECTION) {
+                wanted.put(name, value);
+            }
+        });
         return wanted;
     }
 
     /** Returns the source's validation and Iceberg settings that a mirror with these settings lacks, as {@code name=value}. */
     public List<String> missingFrom(Map<String, String> current) {
         return ignored.stream()
-                .filter(setting -> VALIDATION.contains(setting.name()) || IcebergTopic.NAMES.contains(setting.name()))
+                .filter(setting -> policy(setting.name()) == MirrorPolicy.OWN_VALIDATION
+                        || policy(setting.name()) == MirrorPolicy.OWN_TABLES)
                 .filter(setting ->
                         !current.containsKey(setting.name()) && !setting.value().matches("(?i)false|off|"))
                 .map(setting -> setting.name() + "=" + setting.value())
@@ -115,52 +86,35 @@ public record MirroredSettings(
 
     /** Whether a mirror has this setting only if its link copies it. */
     public static boolean isFollowed(String name) {
+        return policy(name).followsSource();
+    }
+
+    private static MirrorPolicy policy(String name) {
         TopicProperty<?> property = TopicProperties.find(name);
-        return property != null
-                && property.inEffect()
-                && !name.equals(DeletionProtection.NAME)
-                && !name.equals(TopicProperties.LEADERS_PREFERENCE.name())
-                && !TIERING.contains(name)
-                && !DURABILITY.contains(name)
-                && !VALIDATION.contains(name)
-                && !IcebergTopic.NAMES.contains(name)
-                && !LAYOUT.contains(name);
+        return property == null ? MirrorPolicy.NO_EFFECT : property.mirror();
+    }
+
+    private static String advice(MirrorPolicy policy) {
+        return switch (policy) {
+            case OWN_VALIDATION -> "bring the schemas, and set it on the mirror before you promote it";
+            case NO_EFFECT -> "nothing to do";
+            default -> SET_IT;
+        };
     }
 
     private void judge(String name, String value) {
         TopicProperty<?> property = TopicProperties.find(name);
+        String whyNotCopied = policy(name).whyNotCopied();
         if (VendorSettings.concernsStorage(name)) {
             ignored.add(new Skipped(
                     name, value, "it concerns the source's storage", "choose the mirror's tiering and racks yourself"));
         } else if (property == null) {
             refused.add(
                     new Skipped(name, value, "Flotilla has no such setting", "check that no application relies on it"));
-        } else if (TIERING.contains(name)) {
-            ignored.add(new Skipped(
-                    name, value, "each cluster has its own tiered storage", "set it on the mirror if you want it"));
-        } else if (name.equals(TopicProperties.LEADERS_PREFERENCE.name())) {
-            ignored.add(
-                    new Skipped(name, value, "each cluster has its own racks", "set it on the mirror if you want it"));
-        } else if (IcebergTopic.NAMES.contains(name)) {
-            ignored.add(new Skipped(
-                    name, value, "each cluster writes its own tables", "set it on the mirror if you want it"));
-        } else if (DURABILITY.contains(name)) {
-            ignored.add(new Skipped(
-                    name,
-                    value,
-                    "it concerns the source's replicas; here a majority syncs every record",
-                    "set it on the mirror if you want it"));
-        } else if (VALIDATION.contains(name)) {
-            ignored.add(new Skipped(
-                    name,
-                    value,
-                    "validation needs the schemas in this cluster's registry",
-                    "bring the schemas, and set it on the mirror before you promote it"));
-        } else if (name.equals(DeletionProtection.NAME) && !DeletionProtection.isOn(Map.of(name, value))) {
-            ignored.add(
-                    new Skipped(name, value, "a link never lifts protection", "set it on the mirror if you want it"));
-        } else if (!property.inEffect()) {
-            ignored.add(new Skipped(name, value, "it has no effect in Flotilla", "nothing to do"));
+        } else if (whyNotCopied != null) {
+            ignored.add(new Skipped(name, value, whyNotCopied, advice(property.mirror())));
+        } else if (property.mirror() == MirrorPolicy.PROTECTION && !Boolean.parseBoolean(value.trim())) {
+            ignored.add(new Skipped(name, value, "a link never lifts protection", SET_IT));
         } else {
             try {
                 property.property().parse(value);
