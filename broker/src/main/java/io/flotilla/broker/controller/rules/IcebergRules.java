@@ -11,6 +11,7 @@ import io.flotilla.broker.security.acl.ResourceType;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.CreateTopicsRequest;
+import io.flotilla.wire.message.RefusalPhrases;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -18,9 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /** Who may give which topic an Iceberg table. Methods take settings that {@link ConfigRules} accepted, and throw {@link Refusal}. */
 @NullMarked
 public final class IcebergRules {
-    /** Flotilla's commands tell this denial from others by its first word. */
-    public static final String NEEDS_READ =
-            "iceberg.mode and iceberg.table export the records, so they need READ on the topic";
+    public static final String NEEDS_READ = RefusalPhrases.TABLE_NEEDS_READ + ", so they need READ on the topic";
 
     private IcebergRules() {}
 

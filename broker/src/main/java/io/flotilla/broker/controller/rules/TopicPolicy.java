@@ -11,6 +11,7 @@ import io.flotilla.broker.metadata.FeatureLevels;
 import io.flotilla.broker.metadata.TopicInfo;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
+import io.flotilla.wire.message.RefusalPhrases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -150,8 +151,8 @@ public final class TopicPolicy {
     private static Refusal breach(String topic, TopicRule rule, List<String> violations) {
         return new Refusal(
                 ErrorCode.POLICY_VIOLATION,
-                "Topic '%s' breaks the topic rule for '%s': %s"
-                        .formatted(topic, rule.match(), String.join("; ", violations)));
+                "Topic '%s' %s for '%s': %s"
+                        .formatted(topic, RefusalPhrases.BREAKS_RULE, rule.match(), String.join("; ", violations)));
     }
 
     private static Stream<String> judgeShape(TopicRule rule, String name, int count) {

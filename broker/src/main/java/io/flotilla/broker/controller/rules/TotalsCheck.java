@@ -1,6 +1,7 @@
 package io.flotilla.broker.controller.rules;
 
 import io.flotilla.broker.config.topicrules.TopicRule;
+import io.flotilla.wire.message.RefusalPhrases;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
@@ -24,9 +25,9 @@ final class TotalsCheck {
         if (max == null || added.partitions() <= 0 || used.partitions() + added.partitions() <= max) {
             return Stream.empty();
         }
-        return Stream.of(("%s is %d, the rule's topics have %d, and this adds %d."
+        return Stream.of(("%s %d, the rule's topics have %d, and this adds %d."
                         + " Use fewer partitions, delete a topic, or ask an administrator to raise the total")
-                .formatted(TopicRule.TOTAL_PARTITIONS, max, used.partitions(), added.partitions()));
+                .formatted(RefusalPhrases.TOTAL_PARTITIONS, max, used.partitions(), added.partitions()));
     }
 
     private static Stream<String> size(TopicRule rule, TopicUse used, TopicUse added) {
@@ -35,8 +36,8 @@ final class TotalsCheck {
         if (max == null || added.unlimitedReplicas() < 0) {
             return Stream.empty();
         }
-        String use = "%s is %s, the settings of the rule's topics allow %s"
-                .formatted(TopicRule.TOTAL_SIZE, format(max), format(used.cappedBytes()));
+        String use = "%s %s, the settings of the rule's topics allow %s"
+                .formatted(RefusalPhrases.TOTAL_SIZE, format(max), format(used.cappedBytes()));
         if (added.unlimitedReplicas() > 0) {
             return Stream.of(use + ", and this topic would grow without a limit."
                     + " Set retention.bytes with cleanup.policy=delete; in Kafka Streams, set topic.retention.bytes");

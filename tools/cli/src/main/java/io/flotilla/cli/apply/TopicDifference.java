@@ -2,7 +2,6 @@ package io.flotilla.cli.apply;
 
 import io.flotilla.broker.config.DeletionProtection;
 import io.flotilla.broker.config.StickySettings;
-import io.flotilla.broker.config.topicrules.TopicRule;
 import io.flotilla.broker.metadata.TopicNames;
 import io.flotilla.broker.security.acl.Operation;
 import io.flotilla.cli.apply.Change.Detail;
@@ -20,6 +19,7 @@ import io.flotilla.wire.message.CreatePartitionsRequest;
 import io.flotilla.wire.message.CreateTopicsRequest;
 import io.flotilla.wire.message.CreateTopicsResponse;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.names.StateTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,8 +101,8 @@ final class TopicDifference {
         var request = new CreateTopicsRequest(created, client.timeoutMs(), true);
         client.retrying(() -> client.call(request, CreateTopicsResponse.class)).topics().stream()
                 .map(topic -> String.valueOf(topic.errorMessage()))
-                .filter(error -> error.contains(TopicRule.TOTAL_PARTITIONS + " is")
-                        || error.contains(TopicRule.TOTAL_SIZE + " is"))
+                .filter(error ->
+                        error.contains(RefusalPhrases.TOTAL_PARTITIONS) || error.contains(RefusalPhrases.TOTAL_SIZE))
                 .findFirst()
                 .ifPresent(error -> plan.problems.add("the file's new topics do not fit together: " + error));
     }

@@ -7,6 +7,7 @@ import io.flotilla.client.TopicPartition;
 import io.flotilla.client.admin.RetentionChange.Limits;
 import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.client.preview.Preview;
+import io.flotilla.client.preview.Preview.Loss;
 import io.flotilla.client.topics.Offsets;
 import io.flotilla.client.topics.TopicDetails;
 import io.flotilla.client.topics.TopicDirectory;
@@ -70,7 +71,7 @@ public final class RetentionLoss {
         return Stream.of("retention.ms", "retention.bytes", "cleanup.policy")
                         .anyMatch(name ->
                                 change.set().containsKey(name) || change.reset().contains(name))
-                && preview.details().stream().anyMatch(line -> line.matches("Retention (deletes about|may delete) .*"));
+                && preview.loses(Loss.Kind.EXPIRED_RECORDS);
     }
 
     /** Previews a change of one broker's properties, or with null of all brokers'. */
@@ -166,7 +167,8 @@ public final class RetentionLoss {
         if (count.total == 0 && count.uncounted == 0) {
             return Preview.HARMLESS;
         }
-        Preview others = new Preview(List.of(), change.uncountedLosses(count.topic), List.of());
+        Preview others = Preview.all(
+                change.uncountedLosses(count.topic).stream().map(Preview::of).toList());
         Limits limits = change.newLimits();
         if (limits.equals(Limits.NONE) || (count.expired == 0 && count.uncounted == 0)) {
             return others;
@@ -176,6 +178,7 @@ public final class RetentionLoss {
                 : "Retention deletes about %s of %s records in topic %s."
                         .formatted(Amounts.number(count.expired), Amounts.number(count.total), count.topic);
         Preview preview = Preview.of(
+                Loss.Kind.EXPIRED_RECORDS,
                 count.uncounted == 0
                         ? loss
                         : loss + " " + Amounts.count(count.uncounted, "partition") + " could not be counted.");

@@ -16,6 +16,7 @@ import io.flotilla.wire.message.FindCoordinatorRequest;
 import io.flotilla.wire.message.FindCoordinatorResponse;
 import io.flotilla.wire.message.MetadataRequest;
 import io.flotilla.wire.message.MetadataResponse;
+import io.flotilla.wire.message.RefusalPhrases;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -172,7 +173,7 @@ public final class KafkaClient implements AutoCloseable {
     public void check(short code, String doing, String detail, Right... needed) {
         for (Right right : needed) {
             if (right.denial().code() == code) {
-                boolean exports = detail != null && detail.startsWith("iceberg.mode ");
+                boolean exports = detail != null && detail.startsWith(RefusalPhrases.TABLE_NEEDS_READ);
                 throw exports
                         ? ClientException.denied(
                                 doing + " with an Iceberg table", user(), Right.Operation.READ.onTopic(right.name()))

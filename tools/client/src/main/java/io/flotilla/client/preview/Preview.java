@@ -19,15 +19,28 @@ import java.util.stream.Stream;
  * @param losses what goes; empty for a harmless action, about which nobody is asked
  * @param notes what helps to decide, such as the time as it was understood
  */
-public record Preview(List<String> alarms, List<String> losses, List<String> notes) {
+public record Preview(List<String> alarms, List<Loss> losses, List<String> notes) {
     public static final Preview HARMLESS = new Preview(List.of(), List.of(), List.of());
 
     private static final int MAX_LOSSES_SHOWN = 20;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss VV '(UTC'xxx')'", Locale.ROOT);
 
+    /** One thing that goes. Logic reads the kind, and people the sentence. */
+    public record Loss(Kind kind, String sentence) {
+        public enum Kind {
+            /** Retention deletes records as soon as the change applies, or may where they could not be counted. */
+            EXPIRED_RECORDS,
+            OTHER
+        }
+    }
+
     public static Preview of(String loss) {
-        return new Preview(List.of(), List.of(loss), List.of());
+        return of(Loss.Kind.OTHER, loss);
+    }
+
+    public static Preview of(Loss.Kind kind, String loss) {
+        return new Preview(List.of(), List.of(new Loss(kind, loss)), List.of());
     }
 
     /** Joins the previews of an action's parts. */
@@ -40,6 +53,10 @@ public record Preview(List<String> alarms, List<String> losses, List<String> not
 
     public boolean isHarmless() {
         return losses.isEmpty();
+    }
+
+    public boolean loses(Loss.Kind kind) {
+        return losses.stream().anyMatch(loss -> loss.kind() == kind);
     }
 
     public Preview and(Preview other) {
@@ -90,7 +107,7 @@ public record Preview(List<String> alarms, List<String> losses, List<String> not
     public List<String> details() {
         int hidden = losses.size() - MAX_LOSSES_SHOWN;
         Stream<String> rest = hidden > 0 ? Stream.of("And " + hidden + " more like these.") : Stream.empty();
-        return Stream.of(losses.stream().limit(MAX_LOSSES_SHOWN), rest, notes.stream())
+        return Stream.of(losses.stream().limit(MAX_LOSSES_SHOWN).map(Loss::sentence), rest, notes.stream())
                 .flatMap(lines -> lines)
                 .toList();
     }

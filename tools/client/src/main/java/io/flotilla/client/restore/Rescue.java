@@ -6,6 +6,7 @@ import io.flotilla.client.connection.KafkaClient;
 import io.flotilla.wire.format.FormatGate;
 import io.flotilla.wire.frame.ErrorCode;
 import io.flotilla.wire.message.ListSavedTopicsResponse.Topic;
+import io.flotilla.wire.message.RefusalPhrases;
 import io.flotilla.wire.message.RescueTopicRequest;
 import io.flotilla.wire.message.RescueTopicResponse;
 import io.flotilla.wire.message.RestoreTopicResponse;
@@ -111,7 +112,7 @@ public record Rescue(Restore restore, String newName, boolean withDeleted, long 
                 LongRequests.call(client, request, RescueTopicResponse::progress, restore::showDetail, response -> {
                     String message = response.errorMessage();
                     boolean breaksRule = response.errorCode() == ErrorCode.POLICY_VIOLATION.code()
-                            && String.valueOf(message).contains("topic rule");
+                            && String.valueOf(message).contains(RefusalPhrases.BREAKS_RULE);
                     RestoreErrors.check(
                             client,
                             response.errorCode(),
