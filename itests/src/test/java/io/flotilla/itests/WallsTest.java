@@ -417,6 +417,7 @@ class WallsTest {
                         .or(in(
                                 "io.flotilla.broker.net..",
                                 "io.flotilla.broker.peer..",
+                                "io.flotilla.broker.objectstore",
                                 "io.flotilla.broker.clock",
                                 "io.flotilla.broker.env..",
                                 "io.flotilla.broker.memory",
