@@ -81,6 +81,8 @@ record AzureErrors(
     private static Kind kindOf(String code, int status) {
         if (code.equals("BlobNotFound")) {
             return Kind.NOT_FOUND;
+        } else if (code.equals("BlobArchived") || code.equals("BlobBeingRehydrated")) {
+            return Kind.ARCHIVED;
         }
         return BUSY.contains(status) || TRANSIENT.contains(code) ? Kind.UNAVAILABLE : Kind.REFUSED;
     }

@@ -9,6 +9,7 @@ import com.azure.storage.blob.models.BlobDownloadAsyncResponse;
 import com.azure.storage.blob.models.BlobItem;
 import com.azure.storage.blob.models.BlobListDetails;
 import com.azure.storage.blob.models.BlobRange;
+import com.azure.storage.blob.models.DeleteSnapshotsOptionType;
 import com.azure.storage.blob.models.DownloadRetryOptions;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
@@ -170,9 +171,18 @@ final class AzureObjectStore implements ObjectStore {
             }
             objects.add(new Listed(
                     blob.getName().substring(root.length()),
-                    blob.getProperties().getContentLength()));
+                    blob.getProperties().getContentLength(),
+                    storageClassOf(blob)));
         }
         return objects;
+    }
+
+    private static StorageClass storageClassOf(BlobItem blob) {
+        return switch (String.valueOf(blob.getProperties().getAccessTier())) {
+            case "Cool", "Cold" -> StorageClass.COLD;
+            case "Archive" -> StorageClass.ARCHIVED;
+            default -> StorageClass.STANDARD;
+        };
     }
 
     @Override
@@ -180,9 +190,14 @@ final class AzureObjectStore implements ObjectStore {
         await(Flux.fromIterable(keys).flatMap(this::delete, PARALLEL_DELETES).count());
     }
 
-    /** The SDK's {@code deleteIfExists} would also accept a missing container. */
+    /** Azure keeps a blob unless its snapshots go too. The SDK's {@code deleteIfExists} would also accept a missing container. */
     private Mono<Void> delete(String key) {
-        return attempts("delete " + key, 0, blob(key).delete())
+        return attempts(
+                        "delete " + key,
+                        0,
+                        blob(key)
+                                .deleteWithResponse(DeleteSnapshotsOptionType.INCLUDE, null)
+                                .then())
                 .onErrorComplete(
                         failure -> failure instanceof ObjectStoreException known && known.kind() == Kind.NOT_FOUND);
     }

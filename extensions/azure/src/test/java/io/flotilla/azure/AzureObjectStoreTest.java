@@ -139,7 +139,7 @@ class AzureObjectStoreTest {
             404 |                                 | REFUSED   | no error code, HTTP 404
             403 | AuthenticationFailed            | REFUSED   | rejects the SAS in AZURE_STORAGE_SAS_TOKEN
             403 | AuthorizationPermissionMismatch | REFUSED   | a new role can take ten minutes
-            409 | BlobArchived                    | REFUSED   | archive tier
+            409 | BlobArchived                    | ARCHIVED  | archive tier
             """)
     void aFailedReadNamesItsCauseAndIsNotRepeated(int status, String code, Kind kind, String message) {
         answerWith(error(status, code));
@@ -243,6 +243,15 @@ class AzureObjectStoreTest {
         assertThat(store.list("", "a")).isEqualTo(new Page(List.of(new Listed("b", 1)), true));
         assertThat(requests).hasSize(3);
         assertThat(requests.get(2).line()).contains("marker=two", "startFrom=root/a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Hot,STANDARD", "Cool,COLD", "Cold,COLD", "Archive,ARCHIVED", "Future,STANDARD"})
+    void aListingNamesTheStorageClass(String tier, ObjectStore.StorageClass expected) throws IOException {
+        String body =
+                page("", "a").body().replace("</Properties>", "<AccessTier>" + tier + "</AccessTier></Properties>");
+        answerWith(new Answer(200, body, Map.of()));
+        assertThat(store.list("", "").objects()).containsExactly(new Listed("a", 1, expected));
     }
 
     @Test

@@ -86,6 +86,8 @@ final class S3Errors {
     private static Kind kindOf(String code, int status) {
         if (code.equals("NoSuchKey")) {
             return Kind.NOT_FOUND;
+        } else if (code.equals("InvalidObjectState")) {
+            return Kind.ARCHIVED;
         }
         boolean busy = status == REQUEST_TIMEOUT
                 || status == TOO_MANY_REQUESTS

@@ -15,6 +15,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** The objects under one prefix of a bucket. */
 final class S3ObjectStore implements ObjectStore {
@@ -102,7 +103,8 @@ final class S3ObjectStore implements ObjectStore {
             // S3 may send an empty page before more keys.
             for (ListObjectsV2Response page : client.get().listObjectsV2Paginator(request)) {
                 List<Listed> objects = page.contents().stream()
-                        .map(object -> new Listed(object.key().substring(root.length()), object.size()))
+                        .map(object -> new Listed(
+                                object.key().substring(root.length()), object.size(), storageClassOf(object)))
                         .toList();
                 if (!objects.isEmpty()) {
                     return new Page(objects, Boolean.TRUE.equals(page.isTruncated())).checkedToFollow(after);
@@ -112,6 +114,15 @@ final class S3ObjectStore implements ObjectStore {
         } catch (SdkException | UncheckedIOException e) {
             throw S3Errors.translate("list " + prefix, bucket, e);
         }
+    }
+
+    /** A listing does not show that Intelligent-Tiering has archived an object; only a read does. */
+    private static StorageClass storageClassOf(S3Object object) {
+        return switch (String.valueOf(object.storageClassAsString())) {
+            case "STANDARD_IA", "ONEZONE_IA", "GLACIER_IR" -> StorageClass.COLD;
+            case "GLACIER", "DEEP_ARCHIVE" -> StorageClass.ARCHIVED;
+            default -> StorageClass.STANDARD;
+        };
     }
 
     @Override

@@ -164,6 +164,27 @@ class S3ObjectStoreTest {
         assertThat(store.list("", "").objects()).containsExactly(new ObjectStore.Listed("a", 7));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "INTELLIGENT_TIERING,STANDARD",
+        "STANDARD_IA,COLD",
+        "GLACIER_IR,COLD",
+        "GLACIER,ARCHIVED",
+        "FUTURE,STANDARD"
+    })
+    void aListingNamesTheStorageClass(String name, ObjectStore.StorageClass expected) throws IOException {
+        answerWith(page(
+                false,
+                "<Contents><Key>root/a</Key><Size>7</Size><StorageClass>" + name + "</StorageClass></Contents>"));
+        assertThat(store.list("", "").objects()).containsExactly(new ObjectStore.Listed("a", 7, expected));
+    }
+
+    @Test
+    void anArchivedObjectIsToldFromARefusingStore() {
+        answerWith(error(403, "InvalidObjectState"));
+        assertFails(Kind.ARCHIVED, "InvalidObjectState", () -> store.get("a", 0, 1));
+    }
+
     @Test
     void aDeletionFailsIfOneKeyDoes() {
         answerWith(new Answer(

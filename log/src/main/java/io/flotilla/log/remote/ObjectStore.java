@@ -23,18 +23,19 @@ public interface ObjectStore extends AutoCloseable {
      * Reads a range of an object.
      *
      * @return {@code length} bytes, or fewer if the object ends first
-     * @throws ObjectStoreException of kind {@code NOT_FOUND} if there is no such object
+     * @throws ObjectStoreException of kind {@code NOT_FOUND} if there is no such object, or {@code ARCHIVED}
      */
     ByteBuffer get(String key, long position, int length) throws ObjectStoreException;
 
     /**
-     * Lists the objects whose keys start with a prefix, in the order of their keys.
+     * Lists the objects whose keys start with a prefix, in the order of their keys. A bucket with soft delete or versioning also
+     * walks over the deleted keys in that range, which takes time, so start as late as possible.
      *
      * @param after only keys that sort after this one; empty for the first page
      */
     Page list(String prefix, String after) throws ObjectStoreException;
 
-    /** Deletes up to {@link #MAX_KEYS} objects. A missing object is no error. */
+    /** Deletes up to {@link #MAX_KEYS} objects. A missing object is no error. A failed call may have deleted some of them. */
     void delete(List<String> keys) throws ObjectStoreException;
 
     @Override
@@ -64,10 +65,24 @@ public interface ObjectStore extends AutoCloseable {
         }
     }
 
-    /** A listed object and its size in bytes. */
-    record Listed(String key, long size) {}
+    /** What reading an object costs. A bucket's lifecycle rules move objects to colder classes. */
+    enum StorageClass {
+        /** No retrieval fee. Also stands for a class that the store does not name, or that we do not know. */
+        STANDARD,
+        /** Readable at once, for a retrieval fee. Early deletion costs a fee too. */
+        COLD,
+        /** Unreadable until an operator restores the object. */
+        ARCHIVED
+    }
 
-    /** One page of a listing. If more objects follow, it is not empty. */
+    /** A listed object and its size in bytes. */
+    record Listed(String key, long size, StorageClass storageClass) {
+        public Listed(String key, long size) {
+            this(key, size, StorageClass.STANDARD);
+        }
+    }
+
+    /** One page of a listing, of any length. If it {@code hasMore}, it is not empty, but the next page may be. */
     record Page(List<Listed> objects, boolean hasMore) {
         /** The key after which the next page starts. */
         public String lastKey() {

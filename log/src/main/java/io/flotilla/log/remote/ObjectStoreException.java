@@ -13,6 +13,8 @@ public final class ObjectStoreException extends IOException {
         UNAVAILABLE,
         /** The object does not exist. */
         NOT_FOUND,
+        /** The object exists, but is unreadable until an operator restores it from an archive. The store itself works. */
+        ARCHIVED,
         /** The store refuses the call until an operator acts: wrong credentials, a missing bucket or permission. */
         REFUSED
     }

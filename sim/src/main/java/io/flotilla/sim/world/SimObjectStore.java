@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The object store that all brokers of a simulation share. It can be slow, and a change that fails may have no effect, have taken effect,
- * or take effect seconds later.
+ * or take effect seconds later. Its {@link #bucket} has the settings that an owner may choose.
  */
 @NullMarked
 public final class SimObjectStore implements ObjectStore {
@@ -36,6 +36,7 @@ public final class SimObjectStore implements ObjectStore {
     private final SimWorld world;
     private final RandomGenerator random;
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+    private final SimBucket bucket = new SimBucket();
     private final Map<String, Integer> everWritten = new HashMap<>();
     private final Set<String> expired = new HashSet<>();
     private Consumer<String> beforeDelete = key -> {};
@@ -55,6 +56,11 @@ public final class SimObjectStore implements ObjectStore {
     /** The objects by key. */
     public NavigableMap<String, byte[]> objects() {
         return objects;
+    }
+
+    /** The owner's settings, which {@link #heal} leaves alone. */
+    public SimBucket bucket() {
+        return bucket;
     }
 
     /** Removes objects behind the brokers' backs, as a lifecycle rule does. Brokers may then write them again. */
@@ -93,13 +99,16 @@ public final class SimObjectStore implements ObjectStore {
     /** Runs a check whose calls do not fail. */
     public <T> T inspect(StoreCalls.Call<T> check) {
         double rate = failureRate;
+        boolean credentialsExpired = bucket.hasExpiredCredentials();
         failureRate = 0;
+        bucket.expireCredentials(false);
         try {
             return check.run(this);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
             failureRate = rate;
+            bucket.expireCredentials(credentialsExpired);
         }
     }
 
@@ -131,6 +140,7 @@ public final class SimObjectStore implements ObjectStore {
 
     @Override
     public void put(String key, Content content) throws ObjectStoreException {
+        bucket.checkCredentials();
         if (refusesPuts) {
             throw new ObjectStoreException(Kind.REFUSED, "quota exceeded");
         }
@@ -150,19 +160,21 @@ public final class SimObjectStore implements ObjectStore {
                             world.hasRestoredVolume() && earlier == hash && !objects.containsKey(key))) {
                 world.fail("object " + key + " is written twice", null);
             }
-            objects.put(key, bytes);
+            bucket.onPut(key, objects.put(key, bytes) != null);
             afterPut.accept(key);
         });
     }
 
     @Override
     public ByteBuffer get(String key, long position, int length) throws ObjectStoreException {
+        bucket.checkCredentials();
         mayFail();
         beforeGet.accept(key);
         byte[] bytes = objects.get(key);
         if (bytes == null) {
             throw new ObjectStoreException(Kind.NOT_FOUND, key + " does not exist");
         }
+        bucket.onRead(key);
         int from = (int) Math.min(position, bytes.length);
         return ByteBuffer.wrap(bytes.clone(), from, Math.min(length, bytes.length - from))
                 .slice();
@@ -170,28 +182,35 @@ public final class SimObjectStore implements ObjectStore {
 
     @Override
     public Page list(String prefix, String after) throws ObjectStoreException {
+        bucket.checkCredentials();
         mayFail();
-        List<Listed> found =
-                objects
-                        .tailMap(after.compareTo(prefix) < 0 ? prefix : after, after.compareTo(prefix) < 0)
-                        .entrySet()
-                        .stream()
-                        .takeWhile(object -> object.getKey().startsWith(prefix))
-                        .limit(PAGE_KEYS + 1)
-                        .map(object -> new Listed(object.getKey(), object.getValue().length))
-                        .toList();
-        return new Page(found.subList(0, Math.min(found.size(), PAGE_KEYS)), found.size() > PAGE_KEYS);
+        boolean fromStart = after.compareTo(prefix) < 0;
+        String start = fromStart ? prefix : after;
+        List<Listed> found = objects.tailMap(start, fromStart).entrySet().stream()
+                .takeWhile(object -> object.getKey().startsWith(prefix))
+                .limit(PAGE_KEYS + 1)
+                .map(object -> new Listed(object.getKey(), object.getValue().length, bucket.classOf(object.getKey())))
+                .toList();
+        return bucket.scan(
+                prefix, start, new Page(found.subList(0, Math.min(found.size(), PAGE_KEYS)), found.size() > PAGE_KEYS));
     }
 
     @Override
     public void delete(List<String> keys) throws ObjectStoreException {
+        bucket.checkCredentials();
         if (refusesDeletes) {
             throw new ObjectStoreException(Kind.REFUSED, "access denied");
         }
-        change(() -> keys.forEach(key -> {
+        List<String> allowed = bucket.deletable(keys);
+        change(() -> allowed.forEach(key -> {
             beforeDelete.accept(key);
-            objects.remove(key);
+            if (objects.remove(key) != null) {
+                bucket.onDelete(key);
+            }
         }));
+        if (allowed.size() < keys.size()) {
+            throw new ObjectStoreException(Kind.REFUSED, "an immutability policy protects the object");
+        }
     }
 
     private void change(Runnable effect) throws ObjectStoreException {
