@@ -1,10 +1,13 @@
 package io.flotilla.cli.group;
 
+import com.google.re2j.Pattern;
 import io.flotilla.cli.options.BootstrapOption;
+import io.flotilla.cli.options.Bulk;
 import io.flotilla.cli.options.CommandException;
 import io.flotilla.cli.options.Confirmation;
 import io.flotilla.cli.options.TimeArgument;
 import io.flotilla.cli.options.Usage;
+import io.flotilla.cli.output.Escapes;
 import io.flotilla.cli.output.Json;
 import io.flotilla.cli.output.Listing;
 import io.flotilla.client.Position;
@@ -17,10 +20,16 @@ import io.flotilla.client.groups.Groups;
 import io.flotilla.client.groups.Seek;
 import io.flotilla.client.preview.Preview;
 import io.flotilla.client.topics.Topics;
+import io.flotilla.wire.message.ReturnProgress;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,7 +45,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "seek",
         description = {
-            "Set where a group of any type reads next.",
+            "Set where groups of any type read next.",
             "A group with members must be paused, or needs --live. A share group forgets what it has acknowledged in these partitions."
         })
 final class GroupSeekCommand implements Runnable {
@@ -46,8 +55,14 @@ final class GroupSeekCommand implements Runnable {
     @Mixin
     private BootstrapOption cluster;
 
-    @Parameters(paramLabel = "GROUP", description = "Its id.")
-    private String id;
+    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups' ids.")
+    private List<String> ids;
+
+    @Option(
+            names = "--regex",
+            description =
+                    "Each GROUP is a regular expression for whole ids. A match moves only in partitions that it reads.")
+    private boolean regex;
 
     @Option(names = "--to-start", description = "To the oldest record.")
     private boolean toStart;
@@ -69,6 +84,12 @@ final class GroupSeekCommand implements Runnable {
             paramLabel = "N",
             description = "By N offsets from the group's offset, back if N is negative, at most to the start or end.")
     private @Nullable Long shift;
+
+    @Option(
+            names = "--backward-only",
+            description =
+                    "Never move forward: a group keeps an offset that is before the target, and gets none where it has none.")
+    private boolean backwardOnly;
 
     @Option(
             names = {"-t", "--topic"},
@@ -112,32 +133,56 @@ final class GroupSeekCommand implements Runnable {
         usage.require(create == null || !topics.isEmpty(), "--create needs --topic");
         usage.require(create == null || !live, "--live needs a group that exists, so omit --create");
         usage.require(create == null || shift == null, "--shift-by needs a group with offsets, so omit --create");
+        usage.require(
+                create == null || !(regex || backwardOnly),
+                "--regex and --backward-only need groups that exist, so omit --create");
+        List<Pattern> patterns = regex ? ids.stream().map(usage::pattern).toList() : List.of();
         GroupPause.Wait wait = waitOption.toWait(spec);
         try (KafkaClient client = cluster.connect()) {
-            Group group = new Groups(client).find(id).orElseGet(this::newGroup);
-            if (create != null && (create == GroupType.SHARE) != (group.type() == GroupType.SHARE)) {
-                throw new CommandException("group " + id + " exists as a " + group.type() + " group");
+            Map<String, Seek> seeks = new LinkedHashMap<>();
+            for (Group group : regex ? matches(client, patterns) : named(client)) {
+                seeks.put(group.id(), plan(client, group));
             }
-            List<TopicPartition> partitions = partitions(client, group);
-            Seek seek = shift == null
-                    ? Seek.plan(client, group, partitions, position())
-                    : Seek.shift(client, group, partitions, shift);
-            Preview preview = seek.preview(live).withTime(position(), TimeArgument.LOCAL);
-            cluster.confirmation(client).require(preview, yes || dryRun);
-            GroupPause pause = new GroupPause(client, id);
-            if (!dryRun
-                    && (live || (!group.members().isEmpty() && pause.describe().isPresent()))) {
-                seek = seek.applyLive(wait);
-                seek.caution().ifPresent(spec.commandLine().getErr()::println);
-                pause.describe().ifPresent(spec.commandLine().getErr()::println);
-            } else if (!dryRun) {
-                seek.apply();
+            Preview preview = Preview.all(
+                    seeks.values().stream().map(seek -> seek.preview(live)).toList());
+            cluster.confirmation(client).require(preview.withTime(position(), TimeArgument.LOCAL), yes || dryRun);
+            List<Seek> done = new ArrayList<>();
+            try {
+                Bulk.forEach(spec, "groups", List.copyOf(seeks.keySet()), id -> {
+                    Seek seek = Objects.requireNonNull(seeks.get(id));
+                    done.add(dryRun ? seek : apply(client, seek, wait));
+                });
+            } finally {
+                print(done);
             }
-            print(seek.steps());
         }
     }
 
-    private Group newGroup() {
+    private List<Group> named(KafkaClient client) {
+        Groups groups = new Groups(client);
+        return ids.stream()
+                .distinct()
+                .map(id -> groups.find(id).orElseGet(() -> newGroup(id)))
+                .toList();
+    }
+
+    private List<Group> matches(KafkaClient client, List<Pattern> patterns) {
+        Groups groups = new Groups(client);
+        List<Group> matches = groups.list().stream()
+                // `mirror return` records there what it wrote, and no application reads with it.
+                .filter(group -> !ReturnProgress.isKeptIn(group.id()))
+                .filter(group -> patterns.stream().anyMatch(pattern -> pattern.matches(group.id())))
+                .flatMap(group -> groups.find(group.id()).stream())
+                .filter(group -> !partitions(client, group).isEmpty())
+                .toList();
+        if (matches.isEmpty()) {
+            throw new CommandException(
+                    "no group with offsets matches; a pattern must match the whole id, as in 'report-.*'");
+        }
+        return matches;
+    }
+
+    private Group newGroup(String id) {
         if (create == null) {
             throw new CommandException(
                     "no group " + id + "; `flotilla group list` shows all groups, and --create makes a new one");
@@ -145,23 +190,67 @@ final class GroupSeekCommand implements Runnable {
         return Group.empty(id, create);
     }
 
-    private List<TopicPartition> partitions(KafkaClient client, Group group) {
-        if (!topics.isEmpty()) {
-            return topics.stream()
-                    .distinct()
-                    .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())
-                    .toList();
+    private Seek plan(KafkaClient client, Group group) {
+        if (create != null && (create == GroupType.SHARE) != (group.type() == GroupType.SHARE)) {
+            throw new CommandException("group " + group.id() + " exists as a " + group.type() + " group");
         }
+        List<TopicPartition> partitions = partitions(client, group);
+        if (partitions.isEmpty()) {
+            throw new CommandException("group " + group.id() + " has no offsets"
+                    + (shift == null ? "; name the topics with --topic" : " to shift"));
+        }
+        Seek seek = shift == null
+                ? Seek.plan(client, group, partitions, position())
+                : Seek.shift(client, group, partitions, shift);
+        if (!backwardOnly) {
+            return seek;
+        }
+        warnOfMissingOffsets(group, partitions);
+        return seek.backwardOnly();
+    }
+
+    private List<TopicPartition> partitions(KafkaClient client, Group group) {
         List<TopicPartition> known = group.partitions().stream()
                 .filter(Group.Progress::isClaimed)
                 .filter(progress -> shift == null || progress.offset() != null)
                 .map(Group.Progress::partition)
                 .toList();
-        if (known.isEmpty()) {
-            throw new CommandException("group " + id + " has no offsets"
-                    + (shift == null ? "; name the topics with --topic" : " to shift"));
+        if (topics.isEmpty()) {
+            return known;
         }
-        return known;
+        return topics.stream()
+                .distinct()
+                .flatMap(topic -> new Topics(client).partitions(topic, numbers).stream())
+                .filter(partition -> !regex || known.contains(partition))
+                .toList();
+    }
+
+    private void warnOfMissingOffsets(Group group, List<TopicPartition> chosen) {
+        SortedSet<TopicPartition> missing = new TreeSet<>(chosen);
+        for (Group.Progress progress : group.partitions()) {
+            if (progress.offset() != null) {
+                missing.remove(progress.partition());
+            } else if (topics.isEmpty()) {
+                missing.add(progress.partition());
+            }
+        }
+        if (!missing.isEmpty()) {
+            err().println("warning: group " + Escapes.line(group.id()) + " has no offset in " + missing
+                    + ", so auto.offset.reset decides where it starts. To choose, seek there without --backward-only");
+        }
+    }
+
+    /** Returns the seek as applied. */
+    private Seek apply(KafkaClient client, Seek seek, GroupPause.Wait wait) {
+        GroupPause pause = new GroupPause(client, seek.group().id());
+        if (!live && (seek.group().members().isEmpty() || pause.describe().isEmpty())) {
+            seek.apply();
+            return seek;
+        }
+        Seek applied = seek.applyLive(wait);
+        applied.caution().ifPresent(err()::println);
+        pause.describe().ifPresent(err()::println);
+        return applied;
     }
 
     private Position position() {
@@ -174,15 +263,34 @@ final class GroupSeekCommand implements Runnable {
         return toStart ? new Position.Start() : new Position.End();
     }
 
-    private void print(List<Seek.Step> steps) {
+    private void print(List<Seek> seeks) {
+        if (seeks.isEmpty()) {
+            return;
+        }
         PrintWriter out = spec.commandLine().getOut();
-        Listing listing = new Listing("topic", "partition", "offset", "newOffset");
-        for (Seek.Step step : steps) {
-            listing.row(step.partition().topic(), step.partition().partition(), step.offset(), step.newOffset());
+        Listing listing = new Listing("group", "topic", "partition", "offset", "newOffset");
+        for (Seek seek : seeks) {
+            for (Seek.Step step : seek.steps()) {
+                TopicPartition partition = step.partition();
+                listing.row(
+                        seek.group().id(), partition.topic(), partition.partition(), step.offset(), step.newOffset());
+            }
         }
-        listing.print(out, json);
-        if (!json) {
-            out.println(dryRun ? "Dry run: nothing was changed" : "Set the offsets of group " + id);
+        (regex || ids.size() > 1 ? listing : listing.without("group")).print(out, json);
+        if (json) {
+            return;
         }
+        if (dryRun) {
+            out.println("Dry run: nothing was changed");
+            return;
+        }
+        for (Seek seek : seeks) {
+            out.println((seek.steps().isEmpty() ? "Kept" : "Set") + " the offsets of group "
+                    + Escapes.line(seek.group().id()));
+        }
+    }
+
+    private PrintWriter err() {
+        return spec.commandLine().getErr();
     }
 }

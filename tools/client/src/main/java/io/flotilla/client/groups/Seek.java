@@ -88,9 +88,38 @@ public final class Seek {
         return offsets;
     }
 
+    /**
+     * Returns this seek without its forward moves, so that the group skips nothing. A partition without an offset stays without one,
+     * because only the members know where they start there. A share group that is behind the target restarts at its own offset: it
+     * may have acknowledged records after the target.
+     */
+    public Seek backwardOnly() {
+        return new Seek(client, group, current -> {
+            Map<TopicPartition, @Nullable Long> now = offsets(current);
+            SortedMap<TopicPartition, Long> backward = new TreeMap<>();
+            planner.apply(current).forEach((partition, target) -> {
+                Long offset = now.get(partition);
+                if (offset != null && (target < offset || current.type() == GroupType.SHARE)) {
+                    backward.put(partition, Math.min(offset, target));
+                }
+            });
+            return backward;
+        });
+    }
+
+    private static Map<TopicPartition, @Nullable Long> offsets(Group group) {
+        Map<TopicPartition, @Nullable Long> offsets = new HashMap<>();
+        group.partitions().forEach(progress -> offsets.put(progress.partition(), progress.offset()));
+        return offsets;
+    }
+
+    /** The group as it was when this seek was planned. */
+    public Group group() {
+        return group;
+    }
+
     public List<Step> steps() {
-        Map<TopicPartition, @Nullable Long> now = new HashMap<>();
-        group.partitions().forEach(progress -> now.put(progress.partition(), progress.offset()));
+        Map<TopicPartition, @Nullable Long> now = offsets(group);
         return targets.entrySet().stream()
                 .map(target -> new Step(target.getKey(), now.get(target.getKey()), target.getValue()))
                 .toList();
@@ -164,6 +193,9 @@ public final class Seek {
     }
 
     private void commit() {
+        if (targets.isEmpty()) {
+            return;
+        }
         client.retry(() -> {
             int coordinator = client.coordinator(group.id());
             if (group.type() == GroupType.SHARE) {

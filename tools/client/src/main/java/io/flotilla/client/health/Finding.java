@@ -119,7 +119,8 @@ public record Finding(Kind kind, String message, List<String> partitions, String
         RESTORED_FROM_SNAPSHOTS(
                 Severity.INFO,
                 "Transactions between the snapshots may be partial: check your applications' data. Groups can skip records"
-                        + " until `flotilla group seek` moves them to before the oldest snapshot. Restart the clients that kept"
+                        + " until `flotilla group seek --regex '.*' --backward-only --to-time TIME` moves them back to before the oldest"
+                        + " snapshot. Restart the clients that kept"
                         + " running, because new records reuse the lost offsets. The brokers' logs name each partition's offset;"
                         + " see docs/operate/recovery.md."),
         BROKER_RECOVERING(Severity.INFO, ""),
